@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.Operations;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.Topic;
 
@@ -32,6 +33,11 @@ final class ObservedController implements Controller {
     @Override
     public Set<Topic> topics() {
         return observe(() -> Set.copyOf(controller.topics()));
+    }
+
+    @Override
+    public Set<RestoreMode> pausedIn() {
+        return observe(controller::pausedIn);
     }
 
     @Override

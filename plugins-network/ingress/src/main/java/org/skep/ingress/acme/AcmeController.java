@@ -97,6 +97,11 @@ public final class AcmeController implements Controller {
     }
 
     @Override
+    public Set<RestoreMode> pausedIn() {
+        return Set.of(RestoreMode.REHEARSAL);
+    }
+
+    @Override
     public Set<Topic> topics() {
         return Set.of(Topic.RESOURCES);
     }
@@ -112,9 +117,7 @@ public final class AcmeController implements Controller {
     public Optional<Duration> reconcile(Swarm swarm) throws InterruptedException {
         SwarmView view = swarm.localView();
         Instant now = swarm.now();
-        if (view.restoreMode() == RestoreMode.REHEARSAL) {
-            return Optional.empty();
-        }
+
         nextPolls.values().removeIf(time -> time.isBefore(now.minus(MAX_DELAY)));
         probeDeadlines.values().removeIf(time -> time.isBefore(now.minus(MAX_DELAY)));
         List<CertificateInfo> due = new ArrayList<>();

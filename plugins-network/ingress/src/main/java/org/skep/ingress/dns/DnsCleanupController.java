@@ -43,6 +43,11 @@ public final class DnsCleanupController implements Controller {
     }
 
     @Override
+    public Set<RestoreMode> pausedIn() {
+        return Set.of(RestoreMode.REHEARSAL);
+    }
+
+    @Override
     public Set<Topic> topics() {
         return Set.of(Topic.RESOURCES);
     }
@@ -51,9 +56,7 @@ public final class DnsCleanupController implements Controller {
     @Override
     public Optional<Duration> reconcile(Swarm swarm) throws InterruptedException {
         SwarmView view = swarm.localView();
-        if (view.restoreMode() == RestoreMode.REHEARSAL) {
-            return Optional.empty();
-        }
+
         nextAttempts.values().removeIf(time -> !time.isAfter(swarm.now()));
         for (Resource<PendingRecord> stored : view.resources(PendingRecord.TYPE)) {
             if (!isNeeded(stored.value(), view) && !nextAttempts.containsKey(stored.name())) {

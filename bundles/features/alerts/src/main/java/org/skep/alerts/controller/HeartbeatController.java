@@ -40,6 +40,12 @@ public final class HeartbeatController implements Controller {
         return "heartbeat";
     }
 
+    /** The heartbeat of a rehearsal would hide an outage of the original swarm. */
+    @Override
+    public Set<RestoreMode> pausedIn() {
+        return Set.of(RestoreMode.REHEARSAL);
+    }
+
     @Override
     public Set<Topic> topics() {
         return Set.of(Topic.RESOURCES);
@@ -48,8 +54,7 @@ public final class HeartbeatController implements Controller {
     @Override
     public Optional<Duration> reconcile(Swarm swarm) throws InterruptedException {
         String url = swarm.localView().setting(AlertSettings.HEARTBEAT_URL);
-        // The heartbeat of a rehearsal would hide an outage of the original swarm.
-        if (url.isEmpty() || swarm.localView().restoreMode() == RestoreMode.REHEARSAL) {
+        if (url.isEmpty()) {
             return Optional.empty();
         }
         Instant now = swarm.now();

@@ -50,6 +50,11 @@ public final class TagController implements Controller {
     }
 
     @Override
+    public Set<RestoreMode> pausedIn() {
+        return Set.of(RestoreMode.RESTORING, RestoreMode.REHEARSAL);
+    }
+
+    @Override
     public Set<Topic> topics() {
         return Set.of(Topic.SERVICES, Topic.RESOURCES);
     }
@@ -64,9 +69,7 @@ public final class TagController implements Controller {
     public Optional<Duration> reconcile(Swarm swarm) throws InterruptedException {
         boolean running = !operations.running().isEmpty();
         SwarmView view = swarm.view();
-        if (view.restoreMode() != RestoreMode.NONE) {
-            return Optional.empty();
-        }
+
         Instant now = swarm.now();
         List<FollowedTag> due = new ArrayList<>();
         Optional<Duration> delay = queue.process(view, now, name -> {

@@ -313,6 +313,9 @@ public final class ControllerRunner implements AutoCloseable {
                 subscribe(controller.topics());
                 controller.start(operations.forSession(current.swarm, () -> current.revoked));
             }
+            if (controller.pausedIn().contains(current.swarm.localView().restoreMode())) {
+                return Optional.empty();
+            }
             return Objects.requireNonNull(controller.reconcile(current.swarm), "reconcile returned null");
         }
 

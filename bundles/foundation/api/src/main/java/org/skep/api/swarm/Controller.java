@@ -20,6 +20,11 @@ public interface Controller {
     /** Returns the changes that cause a call of {@link #reconcile}, which include the controller's own changes. */
     Set<Topic> topics();
 
+    /** Returns the modes in which Skep does not call {@link #reconcile}. A rehearsal must not affect other systems. */
+    default Set<RestoreMode> pausedIn() {
+        return Set.of();
+    }
+
     /**
      * Called before the first {@link #reconcile} of each leadership, and after a failure. Discard state in memory here,
      * because another leader may have acted in the meantime.
