@@ -44,7 +44,7 @@
     <module>bundles/interfaces/docker-api</module>
     <module>bundles/interfaces/dashboard</module>
     <module>bundles/interfaces/metrics</module>
-    <module>bundles/features/plugin-host</module>
+    <module>bundles/interfaces/plugin-host</module>
     <module>bundles/features/events</module>
     <module>bundles/features/logs</module>
     <module>bundles/features/volumes</module>
