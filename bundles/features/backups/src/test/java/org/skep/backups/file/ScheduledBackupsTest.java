@@ -1,4 +1,4 @@
-package org.skep.control.client;
+package org.skep.backups.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
