@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.skep.control.Events.Event;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerFixture;
-import org.skep.control.server.secret.ContentOperations;
+import org.skep.control.server.content.write.ContentOperations;
 import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.testing.FakeConsensus;

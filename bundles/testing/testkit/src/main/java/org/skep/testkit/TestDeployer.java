@@ -5,7 +5,7 @@ import java.time.InstantSource;
 import java.util.OptionalLong;
 import org.skep.api.swarm.ReleaseInfo;
 import org.skep.control.Stacks;
-import org.skep.control.server.secret.ContentOperations;
+import org.skep.control.server.content.write.ContentOperations;
 import org.skep.control.server.stack.StackOperations;
 import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;

@@ -21,7 +21,6 @@ import org.skep.control.server.content.ContentReference;
 import org.skep.control.server.content.StoredContent;
 import org.skep.control.server.content.write.ContentWriter;
 import org.skep.control.server.network.NetworkOperations;
-import org.skep.control.server.secret.ContentWriter;
 import org.skep.control.server.service.FailedServiceRetry;
 import org.skep.control.server.service.ManagedScaling;
 import org.skep.control.server.service.RollbackWriter;

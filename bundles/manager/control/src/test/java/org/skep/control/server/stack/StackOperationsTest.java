@@ -17,7 +17,6 @@ import org.skep.control.server.content.write.ContentOperations;
 import org.skep.control.server.network.FakeOverlayDriver;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.network.NetworkReaper;
-import org.skep.control.server.secret.ContentOperations;
 import org.skep.control.server.service.ManagedScaling;
 import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.ServiceOperations;

@@ -1,4 +1,4 @@
-package org.skep.control.server.secret;
+package org.skep.control.server.content.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package org.skep.control.server.secret;
+package org.skep.control.server.content.write;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
