@@ -24,7 +24,7 @@ final class ConfigFile {
     private ConfigFile() {}
 
     /** Returns the file's settings, or none if the file does not exist. */
-    static List<Setting> read(Path file) {
+    static List<DaemonSetting> read(Path file) {
         if (Files.notExists(file)) {
             return List.of();
         }
@@ -37,8 +37,8 @@ final class ConfigFile {
         }
     }
 
-    static List<Setting> parse(String file, List<String> lines) {
-        List<Setting> settings = new ArrayList<>();
+    static List<DaemonSetting> parse(String file, List<String> lines) {
+        List<DaemonSetting> settings = new ArrayList<>();
         Set<SettingKey> seen = EnumSet.noneOf(SettingKey.class);
         for (int i = 0; i < lines.size(); i++) {
             // Text copied from web pages or documents may contain non-breaking spaces.
@@ -48,7 +48,7 @@ final class ConfigFile {
             }
             String location = file + ":" + (i + 1) + ": ";
             try {
-                Setting setting = parse(location, line);
+                DaemonSetting setting = parse(location, line);
                 if (!seen.add(setting.key()) && !setting.key().isRepeatable()) {
                     throw StartException.usage("key '" + setting.key().keyName() + "' is set twice");
                 }
@@ -60,13 +60,13 @@ final class ConfigFile {
         return settings;
     }
 
-    private static Setting parse(String location, String line) {
+    private static DaemonSetting parse(String location, String line) {
         int equals = line.indexOf('=');
         if (equals < 0) {
             throw StartException.usage("'" + line + "' is not of the form key = value");
         }
         SettingKey key = SettingKey.of(line.substring(0, equals).strip());
-        return new Setting(key, value(key, line.substring(equals + 1)), location + key.keyName());
+        return new DaemonSetting(key, value(key, line.substring(equals + 1)), location + key.keyName());
     }
 
     /**

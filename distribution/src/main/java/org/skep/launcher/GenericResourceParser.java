@@ -11,7 +11,7 @@ final class GenericResourceParser {
 
     private final List<GenericResource> all = new ArrayList<>();
 
-    void add(Setting setting) {
+    void add(DaemonSetting setting) {
         int equals = setting.value().indexOf('=');
         String kind = equals < 0 ? "" : setting.value().substring(0, equals);
         String value = setting.value().substring(equals + 1);

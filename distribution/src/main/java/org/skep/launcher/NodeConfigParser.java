@@ -36,14 +36,14 @@ final class NodeConfigParser {
     private static final String TCP_SCHEME = "tcp://";
     private static final String HOSTNAME_PATTERN = "[A-Za-z0-9]([A-Za-z0-9_.-]{0,251}[A-Za-z0-9])?";
 
-    private final Map<SettingKey, Setting> nonRepeatableSettings = new EnumMap<>(SettingKey.class);
+    private final Map<SettingKey, DaemonSetting> nonRepeatableSettings = new EnumMap<>(SettingKey.class);
     private final Map<String, String> labels = new LinkedHashMap<>();
     private final GenericResourceParser resources = new GenericResourceParser();
     private final List<Path> apiSockets = new ArrayList<>();
     private final List<InetSocketAddress> apiAddresses = new ArrayList<>();
 
-    private NodeConfigParser(List<Setting> settings) {
-        for (Setting setting : settings) {
+    private NodeConfigParser(List<DaemonSetting> settings) {
+        for (DaemonSetting setting : settings) {
             if (setting.key() == SettingKey.LABEL) {
                 addLabel(setting);
             } else if (setting.key() == SettingKey.GENERIC_RESOURCE) {
@@ -61,14 +61,14 @@ final class NodeConfigParser {
      *
      * @param settings later settings override earlier ones
      */
-    static NodeConfig of(String version, List<Setting> settings) {
+    static NodeConfig of(String version, List<DaemonSetting> settings) {
         NodeConfigParser parser = new NodeConfigParser(settings);
         NodeConfig config = new NodeConfig(
                 version,
                 parser.get(SettingKey.STATE_DIR, NodeConfigParser::path).orElseGet(NodeConfigParser::defaultStateDir),
                 parser.get(SettingKey.HOSTNAME, NodeConfigParser::hostname).orElseGet(NodeConfigParser::localHostname),
                 parser.get(SettingKey.SSH_ADDR, NodeConfigParser::address)
-                        .orElseGet(() -> address(Setting.flag(SettingKey.SSH_ADDR, DEFAULT_SSH_ADDR))),
+                        .orElseGet(() -> address(DaemonSetting.flag(SettingKey.SSH_ADDR, DEFAULT_SSH_ADDR))),
                 parser.get(SettingKey.RUNTIME, setting -> oneOf(RuntimeChoice.class, setting))
                         .orElse(RuntimeChoice.AUTO),
                 parser.get(SettingKey.DOCKER_HOST, NodeConfigParser::dockerHost),
@@ -77,8 +77,9 @@ final class NodeConfigParser {
                         .orElse(LogLevel.INFO),
                 parser.resources.all(),
                 parser.get(SettingKey.UI_ADDR, NodeConfigParser::loopback)
-                        .orElseGet(() -> loopback(Setting.flag(SettingKey.UI_ADDR, DEFAULT_UI_ADDR))),
-                new ApiDoors(parser.apiSockets, parser.apiAddresses, parser.get(SettingKey.API_GROUP, Setting::value)),
+                        .orElseGet(() -> loopback(DaemonSetting.flag(SettingKey.UI_ADDR, DEFAULT_UI_ADDR))),
+                new ApiDoors(
+                        parser.apiSockets, parser.apiAddresses, parser.get(SettingKey.API_GROUP, DaemonSetting::value)),
                 parser.backups(),
                 parser.get(SettingKey.PUBLISH_ADDR, NodeConfigParser::loopbackIp));
         Optional.ofNullable(parser.nonRepeatableSettings.get(SettingKey.DOCKER_HOST))
@@ -87,12 +88,12 @@ final class NodeConfigParser {
     }
 
     /** Returns the key that upgrade archives must be signed with, or empty if no signature is required. */
-    static Optional<ReleaseKey> releaseKey(List<Setting> settings) {
+    static Optional<ReleaseKey> releaseKey(List<DaemonSetting> settings) {
         return new NodeConfigParser(settings)
                 .get(SettingKey.UPGRADE_KEY, setting -> ReleaseKey.read(setting, path(setting)));
     }
 
-    static MavenRepository mavenRepository(List<Setting> settings) {
+    static MavenRepository mavenRepository(List<DaemonSetting> settings) {
         return new MavenRepository(new NodeConfigParser(settings).get(SettingKey.MAVEN_REPOSITORY, setting -> {
             if (!setting.value().matches("https?://[\\w.:-]+(/[\\w./~-]*)?")) {
                 throw StartException.usage(
@@ -102,9 +103,9 @@ final class NodeConfigParser {
         }));
     }
 
-    static RebootCommand rebootCommand(List<Setting> settings) {
+    static RebootCommand rebootCommand(List<DaemonSetting> settings) {
         return new RebootCommand(new NodeConfigParser(settings)
-                .get(SettingKey.REBOOT_COMMAND, Setting::value)
+                .get(SettingKey.REBOOT_COMMAND, DaemonSetting::value)
                 .orElse("shutdown -r now"));
     }
 
@@ -112,7 +113,7 @@ final class NodeConfigParser {
      * Rejects a {@code docker-host} that is one of Skep's API sockets, because Skep would forward container requests to
      * itself.
      */
-    private static void checkEngine(Setting dockerHost, NodeConfig config) {
+    private static void checkEngine(DaemonSetting dockerHost, NodeConfig config) {
         // apiDoors() holds the Docker API endpoints from the api-addr setting.
         boolean isOwnSocket = Stream.concat(
                         Stream.of(config.stateDir().resolve("docker.sock")), config.apiDoors().sockets().stream())
@@ -134,7 +135,7 @@ final class NodeConfigParser {
                         get(SettingKey.BACKUP_KEEP, NodeConfigParser::count).orElse(7)));
     }
 
-    private static Duration interval(Setting setting) {
+    private static Duration interval(DaemonSetting setting) {
         if (!setting.value().matches("[1-9][0-9]{0,3}[mhd]")) {
             throw setting.invalid("is not a duration such as 30m, 12h or 7d");
         }
@@ -142,14 +143,14 @@ final class NodeConfigParser {
         return Duration.parse(text.endsWith("D") ? "P" + text : "PT" + text);
     }
 
-    private static int count(Setting setting) {
+    private static int count(DaemonSetting setting) {
         if (!setting.value().matches("[1-9][0-9]{0,3}")) {
             throw setting.invalid("is not a number from 1 to 9999");
         }
         return Integer.parseInt(setting.value());
     }
 
-    private <T> Optional<T> get(SettingKey key, Function<Setting, T> parse) {
+    private <T> Optional<T> get(SettingKey key, Function<DaemonSetting, T> parse) {
         return Optional.ofNullable(nonRepeatableSettings.get(key)).map(setting -> {
             if (setting.value().isEmpty()) {
                 throw setting.invalid("is empty");
@@ -158,7 +159,7 @@ final class NodeConfigParser {
         });
     }
 
-    private void addLabel(Setting setting) {
+    private void addLabel(DaemonSetting setting) {
         int equals = setting.value().indexOf('=');
         String name = equals < 0 ? "" : setting.value().substring(0, equals);
         if (name.isBlank() || !name.equals(name.strip())) {
@@ -167,7 +168,7 @@ final class NodeConfigParser {
         labels.put(name, setting.value().substring(equals + 1));
     }
 
-    private void addApiAddress(Setting setting) {
+    private void addApiAddress(DaemonSetting setting) {
         String url = setting.value();
         if (url.startsWith(UNIX_SCHEME + "/")) {
             apiSockets.add(path(setting.withValue(url.substring(UNIX_SCHEME.length()))));
@@ -178,7 +179,7 @@ final class NodeConfigParser {
         }
     }
 
-    private static Path path(Setting setting) {
+    private static Path path(DaemonSetting setting) {
         if (setting.value().startsWith("~")) {
             throw setting.invalid("starts with '~', which only a shell expands: use an absolute path");
         }
@@ -195,14 +196,14 @@ final class NodeConfigParser {
         }
     }
 
-    private static String hostname(Setting setting) {
+    private static String hostname(DaemonSetting setting) {
         if (!setting.value().matches(HOSTNAME_PATTERN)) {
             throw setting.invalid("is not a host name (letters, digits, '.', '-' and '_')");
         }
         return setting.value();
     }
 
-    private static InetSocketAddress address(Setting setting) {
+    private static InetSocketAddress address(DaemonSetting setting) {
         String text = setting.value();
         int colon = text.lastIndexOf(':');
         String host = colon < 0 ? "" : text.substring(0, colon);
@@ -224,7 +225,7 @@ final class NodeConfigParser {
     }
 
     /** The dashboard has no TLS, so it may only listen on loopback. */
-    private static InetSocketAddress loopback(Setting setting) {
+    private static InetSocketAddress loopback(DaemonSetting setting) {
         InetSocketAddress address = address(setting);
         if (!address.getAddress().isLoopbackAddress()) {
             throw setting.invalid("is not a loopback address, and the dashboard has no TLS:"
@@ -233,21 +234,21 @@ final class NodeConfigParser {
         return address;
     }
 
-    private static String loopbackIp(Setting setting) {
+    private static String loopbackIp(DaemonSetting setting) {
         if (!setting.value().matches("127(\\.(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}")) {
             throw setting.invalid("is not an IPv4 loopback address, such as 127.0.0.2");
         }
         return setting.value();
     }
 
-    private static int port(Setting setting, String text) {
+    private static int port(DaemonSetting setting, String text) {
         if (!text.matches("[0-9]{1,5}") || Integer.parseInt(text) > 65535) {
             throw setting.invalid("has no port between 0 and 65535");
         }
         return Integer.parseInt(text);
     }
 
-    private static String dockerHost(Setting setting) {
+    private static String dockerHost(DaemonSetting setting) {
         try {
             URI uri = new URI(setting.value());
             boolean unix = "unix".equals(uri.getScheme())
@@ -264,7 +265,7 @@ final class NodeConfigParser {
         throw setting.invalid("is not of the form unix:///PATH or tcp://HOST:PORT");
     }
 
-    private static <E extends Enum<E>> E oneOf(Class<E> type, Setting setting) {
+    private static <E extends Enum<E>> E oneOf(Class<E> type, DaemonSetting setting) {
         List<String> names = Arrays.stream(type.getEnumConstants())
                 .map(constant -> constant.name().toLowerCase(Locale.ROOT))
                 .toList();

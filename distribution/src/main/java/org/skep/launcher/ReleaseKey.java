@@ -28,7 +28,7 @@ record ReleaseKey(Path file, PublicKey key) {
     /** The DigestInfo prefix for SHA-256, which RSA signatures put before the digest (RFC 8017). */
     private static final String SHA_256_DIGEST_INFO = "3031300d060960864801650304020105000420";
 
-    static ReleaseKey read(Setting setting, Path file) {
+    static ReleaseKey read(DaemonSetting setting, Path file) {
         try {
             String text = TextLines.of(Files.readAllBytes(file)).stream()
                     .map(String::strip)

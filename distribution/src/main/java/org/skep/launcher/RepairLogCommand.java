@@ -35,10 +35,10 @@ final class RepairLogCommand {
     }
 
     /** Returns the settings from {@code etc/skep.conf}, followed by this command's flags. */
-    List<Setting> appendTo(List<Setting> fileSettings) {
-        List<Setting> settings = new ArrayList<>(fileSettings);
+    List<DaemonSetting> appendTo(List<DaemonSetting> fileSettings) {
+        List<DaemonSetting> settings = new ArrayList<>(fileSettings);
         if (stateDir != null) {
-            settings.add(Setting.flag(SettingKey.STATE_DIR, stateDir));
+            settings.add(DaemonSetting.flag(SettingKey.STATE_DIR, stateDir));
         }
         return settings;
     }

@@ -68,14 +68,14 @@ public final class Skepd {
                 Path.of(System.getProperty("skep.home", ".")).toAbsolutePath().normalize();
         Installation installed = new Installation(Path.of(
                 Objects.requireNonNullElse(System.getenv(LocalVersions.INSTALLED_HOME_VARIABLE), home.toString())));
-        List<Setting> fileSettings = ConfigFile.read(configFile(installed));
+        List<DaemonSetting> fileSettings = ConfigFile.read(configFile(installed));
         if (isRepair) {
             return repair.run(
                     NodeConfigParser.of(version, repair.appendTo(flags.appendTo(fileSettings)))
                             .stateDir(),
                     out);
         }
-        List<Setting> settings = flags.appendTo(fileSettings);
+        List<DaemonSetting> settings = flags.appendTo(fileSettings);
         NodeConfig config = NodeConfigParser.of(version, settings);
         Optional<ReleaseKey> releaseKey = NodeConfigParser.releaseKey(settings);
         RebootCommand rebootCommand = NodeConfigParser.rebootCommand(settings);

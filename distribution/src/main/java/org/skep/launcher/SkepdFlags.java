@@ -50,10 +50,10 @@ final class SkepdFlags {
     }
 
     /** Returns the settings from {@code etc/skep.conf}, followed by the flags, so that the flags take precedence. */
-    List<Setting> appendTo(List<Setting> fileSettings) {
-        List<Setting> settings = new ArrayList<>(fileSettings);
+    List<DaemonSetting> appendTo(List<DaemonSetting> fileSettings) {
+        List<DaemonSetting> settings = new ArrayList<>(fileSettings);
         for (SettingKey key : SettingKey.values()) {
-            spec.findOption(key.flag()).stringValues().forEach(value -> settings.add(Setting.flag(key, value)));
+            spec.findOption(key.flag()).stringValues().forEach(value -> settings.add(DaemonSetting.flag(key, value)));
         }
         return settings;
     }

@@ -18,7 +18,7 @@ public final class StateLocation {
      */
     public static Path of(Path home) {
         try {
-            List<Setting> settings = ConfigFile.read(home.resolve("etc/skep.conf"));
+            List<DaemonSetting> settings = ConfigFile.read(home.resolve("etc/skep.conf"));
             return NodeConfigParser.of("", settings).stateDir();
         } catch (StartException e) {
             throw new IllegalArgumentException(e.getMessage(), e);

@@ -15,15 +15,15 @@ class ConfigFileTest {
 
     @Test
     void readsKeysAndSkipsComments() {
-        List<Setting> settings = ConfigFile.parse(
+        List<DaemonSetting> settings = ConfigFile.parse(
                 "skep.conf",
                 List.of("# a comment", "", "  hostname =  n1 ", "label = a=b", "label=c = d", "#runtime = x"));
 
         assertThat(settings)
                 .containsExactly(
-                        new Setting(SettingKey.HOSTNAME, "n1", "skep.conf:3: hostname"),
-                        new Setting(SettingKey.LABEL, "a=b", "skep.conf:4: label"),
-                        new Setting(SettingKey.LABEL, "c =d", "skep.conf:5: label"));
+                        new DaemonSetting(SettingKey.HOSTNAME, "n1", "skep.conf:3: hostname"),
+                        new DaemonSetting(SettingKey.LABEL, "a=b", "skep.conf:4: label"),
+                        new DaemonSetting(SettingKey.LABEL, "c =d", "skep.conf:5: label"));
     }
 
     @ParameterizedTest
@@ -53,7 +53,7 @@ class ConfigFileTest {
 
     @Test
     void namesTheLineOfABadValue() {
-        List<Setting> settings = ConfigFile.parse("skep.conf", List.of("runtime = podman"));
+        List<DaemonSetting> settings = ConfigFile.parse("skep.conf", List.of("runtime = podman"));
 
         assertThatThrownBy(() -> NodeConfigParser.of("1", settings))
                 .hasMessage("skep.conf:1: runtime: 'podman' is not one of auto, docker, process");
@@ -80,7 +80,7 @@ class ConfigFileTest {
             })
     void takesQuotesAndCommentsFromValues(String line, String value) {
         assertThat(ConfigFile.parse("skep.conf", List.of(line)))
-                .extracting(Setting::value)
+                .extracting(DaemonSetting::value)
                 .containsExactly(value);
     }
 

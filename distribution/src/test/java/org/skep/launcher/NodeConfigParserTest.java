@@ -171,10 +171,10 @@ class NodeConfigParserTest {
     }
 
     private static NodeConfig of(String... settings) {
-        List<Setting> list = new ArrayList<>();
+        List<DaemonSetting> list = new ArrayList<>();
         Arrays.stream(settings).forEach(text -> {
             int equals = text.indexOf('=');
-            list.add(Setting.flag(SettingKey.of(text.substring(0, equals)), text.substring(equals + 1)));
+            list.add(DaemonSetting.flag(SettingKey.of(text.substring(0, equals)), text.substring(equals + 1)));
         });
         return NodeConfigParser.of("1.2.3", list);
     }

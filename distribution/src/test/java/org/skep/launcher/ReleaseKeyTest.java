@@ -27,7 +27,7 @@ class ReleaseKeyTest {
 
     private ReleaseKey saved(String text) throws Exception {
         Path file = Files.writeString(directory.resolve("release.pem"), text);
-        return NodeConfigParser.releaseKey(List.of(Setting.flag(SettingKey.UPGRADE_KEY, file.toString())))
+        return NodeConfigParser.releaseKey(List.of(DaemonSetting.flag(SettingKey.UPGRADE_KEY, file.toString())))
                 .orElseThrow();
     }
 

@@ -35,7 +35,7 @@ import org.skep.api.node.NodeConfig;
 import org.skep.api.node.Roles;
 import org.skep.api.testing.FreePort;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Principal;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.NodeSpec;
@@ -67,9 +67,9 @@ public class WiringIT {
     public void nodeOutsideSwarmHasNoRole(BundleContext context) throws Exception {
         register(context);
 
-        Swarm swarm = service(context, Swarm.class);
+        SwarmLifecycle swarm = service(context, SwarmLifecycle.class);
 
-        assertThat(swarm.status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertThat(swarm.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
         assertThat(conditions(context)).doesNotContain(Roles.MANAGER, Roles.LEADER, Roles.WORKER);
         assertThatThrownBy(() -> service(context, Control.class)
                         .withDefault(Principal.DAEMON)
@@ -82,11 +82,11 @@ public class WiringIT {
     @Order(3)
     public void initActivatesManagerComponents(BundleContext context) throws Exception {
         int port = FreePort.next();
-        Swarm.Addresses loopback =
-                new Swarm.Addresses(Optional.of("127.0.0.1"), Optional.of("127.0.0.1:" + port), Optional.empty());
+        SwarmLifecycle.Addresses loopback = new SwarmLifecycle.Addresses(
+                Optional.of("127.0.0.1"), Optional.of("127.0.0.1:" + port), Optional.empty());
 
-        service(context, Swarm.class)
-                .init(new Swarm.Creation(
+        service(context, SwarmLifecycle.class)
+                .init(new SwarmLifecycle.Creation(
                         loopback, NodeSpec.Availability.ACTIVE, ClusterSpec.getDefaultInstance(), List.of(), 0, 0));
 
         assertThat(conditions(context)).contains(Roles.MANAGER, Roles.LEADER, Roles.WORKER);
@@ -145,10 +145,10 @@ public class WiringIT {
         await("the node is the leader again").atMost(TIMEOUT).until(() -> conditions(context)
                 .contains(Roles.LEADER));
 
-        service(context, Swarm.class).leave(true);
+        service(context, SwarmLifecycle.class).leave(true);
 
         assertThat(conditions(context)).doesNotContain(Roles.MANAGER, Roles.LEADER, Roles.WORKER);
-        assertThat(service(context, Swarm.class).status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertThat(service(context, SwarmLifecycle.class).status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
     }
 
     static void register(BundleContext context) throws IOException {

@@ -23,8 +23,8 @@ import org.skep.api.swarm.NodeQuery;
 import org.skep.api.swarm.NodeQueryHandler;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
-import org.skep.control.Swarm.State;
-import org.skep.control.Swarm.Status;
+import org.skep.control.SwarmLifecycle.State;
+import org.skep.control.SwarmLifecycle.Status;
 
 /** Finds nodes in this manager's own copy of the state, so that the commands also work without a quorum. */
 @Component(service = Hosts.class)
@@ -40,7 +40,10 @@ public final class Hosts {
     private final Supplier<Status> self;
 
     @Activate
-    public Hosts(@Reference Swarm swarm, @Reference NodeQueries queries, @Reference org.skep.control.Swarm membership) {
+    public Hosts(
+            @Reference Swarm swarm,
+            @Reference NodeQueries queries,
+            @Reference org.skep.control.SwarmLifecycle membership) {
         this(swarm, queries, membership::membership);
     }
 

@@ -37,7 +37,7 @@ public final class SyncController implements Controller {
     private final Map<String, StartedSync> started = new HashMap<>();
 
     private Operations operations;
-    private ReleaseTracker releases;
+    private CommitDeployTracker releases;
 
     @Activate
     public SyncController(@Reference Repositories repositories, @Reference StackDeployer deployer) {
@@ -58,7 +58,7 @@ public final class SyncController implements Controller {
     @Override
     public void start(Operations operations) {
         this.operations = operations;
-        releases = new ReleaseTracker(deployer);
+        releases = new CommitDeployTracker(deployer);
         started.clear();
     }
 

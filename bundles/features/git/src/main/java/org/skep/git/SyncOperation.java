@@ -23,7 +23,7 @@ import org.skep.git.remote.Repositories;
 
 /**
  * Checks the repository of a stack once, and deploys the newest commit if the commit is new. Ends when the stack has
- * its new revision. {@link ReleaseTracker} records the result of the release.
+ * its new revision. {@link CommitDeployTracker} records the result of the release.
  *
  * @param stack the state at the start
  */

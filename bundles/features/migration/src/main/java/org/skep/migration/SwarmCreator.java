@@ -8,12 +8,12 @@ import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.api.network.Cidr;
 import org.skep.api.node.Endpoint;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.NodeSpec;
 
 /** Creates the Skep swarm beside swarm mode, on another port and with other subnets. */
-record SwarmCreator(Swarm swarm, int port) {
+record SwarmCreator(SwarmLifecycle swarm, int port) {
     /** Swarm mode allocates subnets from the start of 10.0.0.0/8 by default. */
     private static final List<String> POOLS =
             List.of("10.128.0.0/9", "10.64.0.0/10", "10.32.0.0/11", "10.16.0.0/12", "10.0.0.0/12");
@@ -32,8 +32,8 @@ record SwarmCreator(Swarm swarm, int port) {
                         "cannot create the Skep swarm: swarm mode or the hosts use each of the address pools " + POOLS,
                         "run \"swarm init --listen-addr 0.0.0.0:" + port + " --default-addr-pool CIDR\" first"));
         String listenHost = source.localAddress().contains(":") ? "::" : "0.0.0.0";
-        swarm.init(new Swarm.Creation(
-                new Swarm.Addresses(
+        swarm.init(new SwarmLifecycle.Creation(
+                new SwarmLifecycle.Addresses(
                         Optional.of(new Endpoint(source.localAddress(), port).toString()),
                         Optional.of(new Endpoint(listenHost, port).toString()),
                         Optional.empty()),

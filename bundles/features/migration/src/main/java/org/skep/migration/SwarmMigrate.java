@@ -27,7 +27,7 @@ import org.skep.api.command.Validatable;
 import org.skep.api.node.EngineAddress;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.http.client.EngineCall;
@@ -88,7 +88,7 @@ public final class SwarmMigrate implements ShellCommand, Validatable {
     @Mixin
     private TimeoutOption timeout = new TimeoutOption();
 
-    private final Swarm swarm;
+    private final SwarmLifecycle swarm;
     private final Control control;
     private final Supplier<Path> stateDir;
     private final EngineTransport engine;
@@ -96,7 +96,7 @@ public final class SwarmMigrate implements ShellCommand, Validatable {
     private CommandSpec command;
 
     @Activate
-    public SwarmMigrate(@Reference Swarm swarm, @Reference Control control, @Reference NodeConfig config) {
+    public SwarmMigrate(@Reference SwarmLifecycle swarm, @Reference Control control, @Reference NodeConfig config) {
 
         this(
                 swarm,
@@ -109,7 +109,8 @@ public final class SwarmMigrate implements ShellCommand, Validatable {
                 new Poller(InstantSource.system(), duration -> Thread.sleep(duration.toMillis())));
     }
 
-    SwarmMigrate(Swarm swarm, Control control, Supplier<Path> stateDir, EngineTransport engine, Poller poller) {
+    SwarmMigrate(
+            SwarmLifecycle swarm, Control control, Supplier<Path> stateDir, EngineTransport engine, Poller poller) {
 
         this.swarm = swarm;
         this.control = control;
@@ -152,7 +153,7 @@ public final class SwarmMigrate implements ShellCommand, Validatable {
 
     private Outcome runExclusively(Session session) throws InterruptedException {
         SwarmModeClient swarmMode = new SwarmModeClient(engine);
-        if (swarm.membership().state() == Swarm.State.INACTIVE) {
+        if (swarm.membership().state() == SwarmLifecycle.State.INACTIVE) {
             if (rollback || finish) {
                 throw wrongPhase("no migration has started", "");
             }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.skep.api.node.SwarmBundles.Drivers;
 
 /**
- * Manages the bundles of this node. Methods return a plan; nothing changes until {@link Change#apply} is called. A
+ * Manages the bundles of this node. Methods return a plan; nothing changes until {@link BundleChange#apply} is called. A
  * bundle is identified by its ID or symbolic name.
  *
  * <p>All methods report errors as {@link org.skep.api.SkepException}.
@@ -26,22 +26,22 @@ public interface Plugins {
      * @param file the name to use in messages
      * @param timeout the time limit for the start of the bundle's components
      */
-    Change install(String file, byte[] jar, Duration timeout);
+    BundleChange install(String file, byte[] jar, Duration timeout);
 
     /** Returns the symbolic name and the version of a jar. */
     Identity identify(String file, byte[] jar);
 
     /** Plans an update, including its effect on dependent bundles. */
-    Change update(String bundle, String file, byte[] jar, Duration timeout);
+    BundleChange update(String bundle, String file, byte[] jar, Duration timeout);
 
     /** Returns the drivers that a started bundle declares. */
     Drivers drivers(String bundle);
 
-    Change start(String bundle, Duration timeout);
+    BundleChange start(String bundle, Duration timeout);
 
-    Change stop(String bundle, Duration timeout);
+    BundleChange stop(String bundle, Duration timeout);
 
-    Change uninstall(String bundle);
+    BundleChange uninstall(String bundle);
 
     /**
      * Explains why bundles or their components are not active.

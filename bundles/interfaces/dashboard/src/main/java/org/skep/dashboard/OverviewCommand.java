@@ -12,7 +12,7 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.dashboard.snapshot.ClusterSnapshot;
@@ -30,11 +30,12 @@ import picocli.CommandLine.Command;
 public final class OverviewCommand implements ShellCommand {
 
     private final Control control;
-    private final Swarm swarm;
+    private final SwarmLifecycle swarm;
     private final PluginPanels panels;
 
     @Activate
-    public OverviewCommand(@Reference Control control, @Reference Swarm swarm, @Reference PluginPanels panels) {
+    public OverviewCommand(
+            @Reference Control control, @Reference SwarmLifecycle swarm, @Reference PluginPanels panels) {
         this.control = control;
         this.swarm = swarm;
         this.panels = panels;

@@ -11,7 +11,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.command.Role;
 import org.skep.api.command.StackScope;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Principal;
 import org.skep.dashboard.snapshot.ClusterSnapshot;
 
@@ -23,7 +23,7 @@ import org.skep.dashboard.snapshot.ClusterSnapshot;
 public final class StateBroadcaster {
 
     private final Control control;
-    private final Swarm swarm;
+    private final SwarmLifecycle swarm;
     private final Map<Audience, Feed> feeds = new HashMap<>();
     private boolean deactivated;
 
@@ -37,7 +37,7 @@ public final class StateBroadcaster {
     }
 
     @Activate
-    public StateBroadcaster(@Reference Control control, @Reference Swarm swarm) {
+    public StateBroadcaster(@Reference Control control, @Reference SwarmLifecycle swarm) {
         this.control = control;
         this.swarm = swarm;
     }

@@ -10,7 +10,7 @@ import org.skep.api.SkepException;
 import org.skep.api.util.Threads;
 import org.skep.control.Control;
 import org.skep.control.Events.Event;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Principal;
 import org.skep.dashboard.snapshot.ClusterSnapshot;
 import org.skep.dashboard.snapshot.EventView;
@@ -35,7 +35,7 @@ final class StatePoller {
     private static final int MAX_EVENTS = 300;
 
     private final Control control;
-    private final Swarm swarm;
+    private final SwarmLifecycle swarm;
     private final Consumer<ClusterSnapshot> publish;
     private final Thread pollThread;
     private final Thread eventThread;
@@ -44,7 +44,7 @@ final class StatePoller {
     private boolean changed;
 
     /** @param user the user for whom the poller reads */
-    StatePoller(Control control, Swarm swarm, Principal user, Consumer<ClusterSnapshot> publish) {
+    StatePoller(Control control, SwarmLifecycle swarm, Principal user, Consumer<ClusterSnapshot> publish) {
         this.control = control;
         this.swarm = swarm;
         this.publish = publish;

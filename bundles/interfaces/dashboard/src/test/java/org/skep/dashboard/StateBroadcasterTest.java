@@ -19,7 +19,7 @@ import org.skep.api.command.StackScope;
 import org.skep.control.Control;
 import org.skep.control.Events.Event;
 import org.skep.control.Nodes;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.testing.FakeLeader;
 import org.skep.control.testing.StubControl;
 import org.skep.dashboard.snapshot.ClusterSnapshot;
@@ -37,7 +37,7 @@ class StateBroadcasterTest {
 
     private final List<Node> nodes = new CopyOnWriteArrayList<>();
     private final SynchronousQueue<Event> events = new SynchronousQueue<>();
-    private final StateBroadcaster broadcaster = new StateBroadcaster(stub(Control.class), stub(Swarm.class));
+    private final StateBroadcaster broadcaster = new StateBroadcaster(stub(Control.class), stub(SwarmLifecycle.class));
     private volatile int taskCount = 1;
 
     private FakeLeader leader() {
@@ -78,9 +78,21 @@ class StateBroadcasterTest {
             if (method.isDefault() && type == Control.class) {
                 return InvocationHandler.invokeDefault(proxy, method, arguments);
             }
-            if (method.getReturnType() == Swarm.Status.class) {
-                return new Swarm.Status(
-                        Swarm.State.ACTIVE, "n1", "c", true, true, "", "", "", Optional.empty(), List.of(), "", "", "");
+            if (method.getReturnType() == SwarmLifecycle.Status.class) {
+                return new SwarmLifecycle.Status(
+                        SwarmLifecycle.State.ACTIVE,
+                        "n1",
+                        "c",
+                        true,
+                        true,
+                        "",
+                        "",
+                        "",
+                        Optional.empty(),
+                        List.of(),
+                        "",
+                        "",
+                        "");
             }
             if (method.getName().equals("size")) {
                 return taskCount;
@@ -104,7 +116,7 @@ class StateBroadcasterTest {
 
     @Test
     void omitsTasksOfLargeSwarm() {
-        SnapshotBuilder builder = new SnapshotBuilder(stub(Control.class), stub(Swarm.class));
+        SnapshotBuilder builder = new SnapshotBuilder(stub(Control.class), stub(SwarmLifecycle.class));
         taskCount = 20_000;
         ClusterSnapshot small = builder.build(ClusterSnapshot.EMPTY, partial -> {});
         taskCount = 20_001;

@@ -55,7 +55,7 @@ public interface Control {
 
     Contents<Secret, SecretSpec> secrets();
 
-    Plugins plugins();
+    SwarmPlugins plugins();
 
     Upgrades upgrades();
 

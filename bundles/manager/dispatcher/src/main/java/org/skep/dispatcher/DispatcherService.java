@@ -32,7 +32,7 @@ import org.skep.protocol.UpdateTaskStatusRequest;
 import org.skep.protocol.UpdateTaskStatusResponse;
 import org.skep.protocol.UpdateVolumeStatusRequest;
 import org.skep.protocol.UpdateVolumeStatusResponse;
-import org.skep.rpc.Caller;
+import org.skep.rpc.RpcCaller;
 
 /**
  * Implements SwarmKit's Dispatcher gRPC service for remote nodes. A node is identified by its certificate, never by the
@@ -71,7 +71,7 @@ public final class DispatcherService implements BindableService, DispatcherGrpc.
                     nodeId,
                     request.getSessionId(),
                     request.getDescription(),
-                    SessionHeaderInterceptor.peer(Caller.current()),
+                    SessionHeaderInterceptor.peer(RpcCaller.current()),
                     messageStream);
         });
     }
@@ -158,7 +158,7 @@ public final class DispatcherService implements BindableService, DispatcherGrpc.
     }
 
     public static String callerNodeId() {
-        return Caller.current().identity().map(NodeIdentity::nodeId).orElseThrow(() -> Status.PERMISSION_DENIED
+        return RpcCaller.current().identity().map(NodeIdentity::nodeId).orElseThrow(() -> Status.PERMISSION_DENIED
                 .withDescription("only nodes of this swarm can open a session")
                 .asRuntimeException());
     }

@@ -22,7 +22,7 @@ import org.skep.protocol.reach.ReachGrpc;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.session.MessageSink;
-import org.skep.rpc.Exchange;
+import org.skep.rpc.RpcExchange;
 
 /**
  * Implements the {@code Reach} gRPC service. A node calls {@code listen} to receive requests, such as exec and stats,
@@ -59,7 +59,7 @@ public final class NodeRequestService extends ReachGrpc.ReachImplBase {
     @Override
     public StreamObserver<FromNode> converse(StreamObserver<ToNode> responses) {
         String nodeId = DispatcherService.callerNodeId();
-        return Exchange.serve(responses, toNode -> new ResponseRouter(nodeId, toNode));
+        return RpcExchange.serve(responses, toNode -> new ResponseRouter(nodeId, toNode));
     }
 
     /**

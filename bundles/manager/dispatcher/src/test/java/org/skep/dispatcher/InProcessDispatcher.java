@@ -18,7 +18,7 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import org.skep.api.node.NodeIdentity;
 import org.skep.protocol.session.SessionMetadata;
-import org.skep.rpc.Caller;
+import org.skep.rpc.RpcCaller;
 
 /** Serves the dispatcher's gRPC services in process. Each call is handled on the calling thread. */
 public final class InProcessDispatcher implements AutoCloseable {
@@ -104,7 +104,7 @@ public final class InProcessDispatcher implements AutoCloseable {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-            Caller caller = new Caller(
+            RpcCaller caller = new RpcCaller(
                     Optional.of(new NodeIdentity(headers.get(NODE), false, "cluster")),
                     text(headers, ADDRESS),
                     text(headers, INSTANCE),

@@ -16,7 +16,7 @@ import org.skep.api.SkepException;
 import org.skep.api.node.Departure;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.runtime.NodeRuntime;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.node.address.AddressResolver;
 import org.skep.node.address.HostNetworkInfo;
 import org.skep.node.address.ManagerPortCheck;
@@ -41,11 +41,11 @@ import org.skep.store.StoredLog;
 import org.skep.store.backup.Backup;
 
 /**
- * Implements {@link Swarm} for this node. It resumes the node's roles when the daemon starts, and initializes, joins
+ * Implements {@link SwarmLifecycle} for this node. It resumes the node's roles when the daemon starts, and initializes, joins
  * and leaves swarms.
  */
 @Component(immediate = true)
-public final class LocalNode implements Swarm {
+public final class LocalNode implements SwarmLifecycle {
 
     private final AddressResolver addressResolver;
     private final NodeTimeouts timeouts;

@@ -14,19 +14,19 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.check.Finding;
 import org.skep.api.check.HostCheck;
 import org.skep.api.node.NodeCredentials;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 
 /** Checks that this node can take part in its swarm, and that its certificate is renewed in time. */
 @Component
 public final class MembershipCheck implements HostCheck {
 
-    private final Swarm swarm;
+    private final SwarmLifecycle swarm;
     private final NodeCredentials credentials;
 
     /** @param credentials null outside a swarm, and while the node is locked */
     @Activate
     public MembershipCheck(
-            @Reference Swarm swarm,
+            @Reference SwarmLifecycle swarm,
             @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
                     NodeCredentials credentials) {
         this.swarm = swarm;
@@ -40,10 +40,10 @@ public final class MembershipCheck implements HostCheck {
 
     @Override
     public List<Finding> run() {
-        Swarm.Status status = swarm.membership();
+        SwarmLifecycle.Status status = swarm.membership();
         String effect = "The node takes no part in the swarm.";
         List<Finding> findings = new ArrayList<>();
-        if (status.state() == Swarm.State.LOCKED) {
+        if (status.state() == SwarmLifecycle.State.LOCKED) {
             findings.add(Finding.error("the manager is locked", effect, "Run \"swarm unlock\"."));
         } else if (!status.error().isEmpty()) {
             findings.add(Finding.error(

@@ -36,7 +36,7 @@ import org.skep.api.node.NodeFacts;
 import org.skep.api.node.Roles;
 import org.skep.api.node.SwarmMembership;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.testing.FakeLeader;
 import org.skep.control.testing.StubControl;
 import org.skep.node.address.ManagerPortCheck;
@@ -62,8 +62,13 @@ abstract class LocalNodeFixture {
     /** For tests that expect a timeout. */
     static final NodeTimeouts SHORT_TIMEOUTS = timeouts(Duration.ofMillis(300));
 
-    static final Swarm.Creation INIT_OPTIONS = new Swarm.Creation(
-            Swarm.Addresses.CHOSEN, NodeSpec.Availability.ACTIVE, ClusterSpec.getDefaultInstance(), List.of(), 0, 0);
+    static final SwarmLifecycle.Creation INIT_OPTIONS = new SwarmLifecycle.Creation(
+            SwarmLifecycle.Addresses.CHOSEN,
+            NodeSpec.Availability.ACTIVE,
+            ClusterSpec.getDefaultInstance(),
+            List.of(),
+            0,
+            0);
 
     @TempDir
     Path directory;
@@ -215,7 +220,7 @@ abstract class LocalNodeFixture {
         eventually(event, () -> components.events.contains(event));
     }
 
-    void await(Swarm.State state) {
+    void await(SwarmLifecycle.State state) {
         eventually("state " + state, () -> node.status().state() == state);
     }
 
@@ -224,15 +229,15 @@ abstract class LocalNodeFixture {
     }
 
     void assertRejected(ClusterSpec spec, int port, String message) {
-        assertThatThrownBy(() -> node.init(new Swarm.Creation(
-                        Swarm.Addresses.CHOSEN, NodeSpec.Availability.ACTIVE, spec, List.of(), 0, port)))
+        assertThatThrownBy(() -> node.init(new SwarmLifecycle.Creation(
+                        SwarmLifecycle.Addresses.CHOSEN, NodeSpec.Availability.ACTIVE, spec, List.of(), 0, port)))
                 .isInstanceOf(SkepException.class)
                 .hasMessageContaining(message);
     }
 
-    static Swarm.Admission joinOptions(String token) {
-        return new Swarm.Admission(
-                new Endpoint("10.0.0.9", 2377), token, Swarm.Addresses.CHOSEN, NodeSpec.Availability.DRAIN);
+    static SwarmLifecycle.Admission joinOptions(String token) {
+        return new SwarmLifecycle.Admission(
+                new Endpoint("10.0.0.9", 2377), token, SwarmLifecycle.Addresses.CHOSEN, NodeSpec.Availability.DRAIN);
     }
 
     void sendSessionUpdate(boolean manager) {

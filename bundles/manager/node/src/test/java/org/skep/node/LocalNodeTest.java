@@ -10,7 +10,7 @@ import org.skep.api.SkepException;
 import org.skep.api.node.Endpoint;
 import org.skep.api.node.KnownManagers;
 import org.skep.api.node.ManagerStart;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.protocol.CAConfig;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.DispatcherConfig;
@@ -27,18 +27,18 @@ class LocalNodeTest extends LocalNodeFixture {
 
     @Test
     void isInactiveBeforeInit() {
-        assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
         assertThat(node.status().hostname()).isEqualTo("alpha");
         assertThat(components.events).isEmpty();
         assertCode("NOT_IN_SWARM", () -> node.leave(true));
-        assertCode("NOT_IN_SWARM", () -> node.forceNewCluster(Swarm.Addresses.CHOSEN));
+        assertCode("NOT_IN_SWARM", () -> node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN));
         assertCode("NOT_IN_SWARM", () -> node.unlock("key"));
     }
 
     @Test
     void initCreatesClusterNodeAndNetworks() throws Exception {
-        String id = node.init(new Swarm.Creation(
-                Swarm.Addresses.CHOSEN,
+        String id = node.init(new SwarmLifecycle.Creation(
+                SwarmLifecycle.Addresses.CHOSEN,
                 NodeSpec.Availability.PAUSE,
                 ClusterSpec.newBuilder()
                         .setRaft(RaftConfig.newBuilder().setSnapshotInterval(77))
@@ -49,14 +49,14 @@ class LocalNodeTest extends LocalNodeFixture {
 
         assertThat(id).matches("[0-9a-z]{25}");
         assertThat(node.status())
-                .returns(Swarm.State.ACTIVE, Swarm.Status::state)
-                .returns(id, Swarm.Status::nodeId)
-                .returns(cluster().getId(), Swarm.Status::clusterId)
-                .returns(true, Swarm.Status::manager)
-                .returns(true, Swarm.Status::leader)
-                .returns(Optional.of(new Endpoint("10.0.0.1", 2377)), Swarm.Status::advertise)
-                .returns(List.of(new Endpoint("10.0.0.1", 2377)), Swarm.Status::managers)
-                .returns("", Swarm.Status::error);
+                .returns(SwarmLifecycle.State.ACTIVE, SwarmLifecycle.Status::state)
+                .returns(id, SwarmLifecycle.Status::nodeId)
+                .returns(cluster().getId(), SwarmLifecycle.Status::clusterId)
+                .returns(true, SwarmLifecycle.Status::manager)
+                .returns(true, SwarmLifecycle.Status::leader)
+                .returns(Optional.of(new Endpoint("10.0.0.1", 2377)), SwarmLifecycle.Status::advertise)
+                .returns(List.of(new Endpoint("10.0.0.1", 2377)), SwarmLifecycle.Status::managers)
+                .returns("", SwarmLifecycle.Status::error);
         ClusterSpec spec = cluster().getSpec();
         assertThat(spec.getAnnotations().getName()).isEqualTo("default");
         assertThat(spec.getOrchestration().getTaskHistoryRetentionLimit()).isEqualTo(5);
@@ -110,15 +110,15 @@ class LocalNodeTest extends LocalNodeFixture {
 
         assertThat(keys.calls()).containsExactly("join [10.0.0.9:2377] DRAIN");
         assertThat(node.status())
-                .returns(Swarm.State.ACTIVE, Swarm.Status::state)
-                .returns(FakeKeys.JOINED, Swarm.Status::nodeId)
-                .returns(FakeKeys.CLUSTER, Swarm.Status::clusterId)
-                .returns(false, Swarm.Status::manager)
-                .returns(List.of(new Endpoint("10.0.0.9", 2377)), Swarm.Status::managers);
+                .returns(SwarmLifecycle.State.ACTIVE, SwarmLifecycle.Status::state)
+                .returns(FakeKeys.JOINED, SwarmLifecycle.Status::nodeId)
+                .returns(FakeKeys.CLUSTER, SwarmLifecycle.Status::clusterId)
+                .returns(false, SwarmLifecycle.Status::manager)
+                .returns(List.of(new Endpoint("10.0.0.9", 2377)), SwarmLifecycle.Status::managers);
         assertThat(components.starts).isEmpty();
         assertCode("ALREADY_IN_SWARM", () -> node.join(joinOptions("worker")));
         assertCode("ALREADY_IN_SWARM", () -> node.init(INIT_OPTIONS));
-        assertCode("NOT_A_MANAGER", () -> node.forceNewCluster(Swarm.Addresses.CHOSEN));
+        assertCode("NOT_A_MANAGER", () -> node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN));
     }
 
     @Test
@@ -137,10 +137,10 @@ class LocalNodeTest extends LocalNodeFixture {
         assertCode("INVALID_TOKEN", () -> node.join(joinOptions("wrong")));
         assertCode(
                 "INVALID_ADDRESS",
-                () -> node.join(new Swarm.Admission(
+                () -> node.join(new SwarmLifecycle.Admission(
                         new Endpoint("10.0.0.9", 2377),
                         "worker",
-                        new Swarm.Addresses(Optional.of("10.0.0.2"), Optional.empty(), Optional.empty()),
+                        new SwarmLifecycle.Addresses(Optional.of("10.0.0.2"), Optional.empty(), Optional.empty()),
                         NodeSpec.Availability.ACTIVE)));
         ports = endpoint -> {
             throw SkepException.resource("PORT_IN_USE", "port " + endpoint.port() + " is in use", "", null);
@@ -152,7 +152,7 @@ class LocalNodeTest extends LocalNodeFixture {
         assertThat(components.events).isEmpty();
         assertThat(directory.resolve("node.json")).doesNotExist();
         assertThat(directory.resolve("keys")).doesNotExist();
-        assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
         ports = endpoint -> {};
         join("worker");
     }
@@ -174,7 +174,7 @@ class LocalNodeTest extends LocalNodeFixture {
 
         join("worker");
 
-        assertThat(node.status().state()).isEqualTo(Swarm.State.ACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.ACTIVE);
     }
 
     @Test

@@ -14,7 +14,7 @@ import org.skep.api.SkepException;
 import org.skep.api.node.Endpoint;
 import org.skep.api.node.KnownManagers;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.node.state.StateFiles;
 import org.skep.store.testing.TestStore;
 
@@ -29,11 +29,11 @@ class NodeLeaveTest extends LocalNodeFixture {
 
         startNode();
 
-        await(Swarm.State.ERROR);
+        await(SwarmLifecycle.State.ERROR);
         assertCode("STATE_DAMAGED", () -> node.leave(false));
         assertCode("STATE_DAMAGED", () -> node.init(INIT_OPTIONS));
         node.leave(true);
-        assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
         node.init(INIT_OPTIONS);
     }
 
@@ -68,7 +68,7 @@ class NodeLeaveTest extends LocalNodeFixture {
             keys.lock();
             node = new LocalNode(context, config(), keys, host, ports, LONG_TIMEOUTS);
         }
-        await(Swarm.State.LOCKED);
+        await(SwarmLifecycle.State.LOCKED);
 
         assertThatThrownBy(() -> node.leave(false))
                 .hasMessage("this node is a manager of the swarm, and the status of the 2 other managers is unknown");
@@ -91,7 +91,7 @@ class NodeLeaveTest extends LocalNodeFixture {
                 .containsExactly(
                         "desired NODE_ROLE_WORKER", "departure", "-skep.worker", "-skep.manager", "-membership");
         assertThat(keys.calls()).doesNotContain("renew false");
-        assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
     }
 
     @Test
@@ -105,7 +105,7 @@ class NodeLeaveTest extends LocalNodeFixture {
 
         node.leave(true);
 
-        assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
     }
 
     @Test
@@ -116,7 +116,7 @@ class NodeLeaveTest extends LocalNodeFixture {
 
         Path kept = node.leave(true).orElseThrow();
 
-        assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
         components.store = new TestStore();
         node.init(INIT_OPTIONS);
         node.leave(true);
@@ -166,7 +166,7 @@ class NodeLeaveTest extends LocalNodeFixture {
 
         assertCode("LAST_COPY", () -> node.leave(true));
 
-        assertThat(node.status().state()).isEqualTo(Swarm.State.ACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.ACTIVE);
         assertThat(directory.resolve("node.json")).exists();
     }
 
@@ -177,7 +177,7 @@ class NodeLeaveTest extends LocalNodeFixture {
 
         node.leave(true);
 
-        assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
         assertThat(directory.resolve("node.json")).doesNotExist();
         assertThat(directory.resolve("raft")).doesNotExist();
         assertThat(directory.resolve("store.db")).doesNotExist();
@@ -197,7 +197,7 @@ class NodeLeaveTest extends LocalNodeFixture {
 
         assertThat(directory.resolve("node.json")).doesNotExist();
         assertThat(directory.resolve("raft")).doesNotExist();
-        assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
         node.close();
         startNode();
         components.electable = true;
@@ -212,7 +212,7 @@ class NodeLeaveTest extends LocalNodeFixture {
 
         startNode();
 
-        await(Swarm.State.INACTIVE);
+        await(SwarmLifecycle.State.INACTIVE);
         assertThat(directory.resolve("raft")).doesNotExist();
         assertThat(directory.resolve("node.json.leaving")).doesNotExist();
     }
@@ -229,7 +229,7 @@ class NodeLeaveTest extends LocalNodeFixture {
         node.leave(true);
 
         assertThat(components.events).first().isEqualTo("departure");
-        assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
     }
 
     @Test
@@ -238,12 +238,12 @@ class NodeLeaveTest extends LocalNodeFixture {
         node.close();
         components.restarted = true;
         startNode(SHORT_TIMEOUTS);
-        await(Swarm.State.ACTIVE);
+        await(SwarmLifecycle.State.ACTIVE);
         node.leaveHooks = List.of(() -> new CountDownLatch(1).await());
 
         assertCode("TASKS_LEFT_BEHIND", () -> node.leave(true));
 
-        assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
     }
 
     @Test
@@ -269,7 +269,7 @@ class NodeLeaveTest extends LocalNodeFixture {
 
         assertThat(told.get()).isInstanceOfSatisfying(SkepException.class, e -> assertThat(e.code())
                 .isEqualTo("TASKS_LEFT_BEHIND"));
-        assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
         assertThat(directory.resolve("node.json")).doesNotExist();
     }
 
@@ -282,7 +282,7 @@ class NodeLeaveTest extends LocalNodeFixture {
 
         assertThatThrownBy(() -> node.leave(true)).hasMessageContaining("web.1.t1: the engine does not answer");
 
-        assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
     }
 
     private void register(Control control) {

@@ -20,7 +20,7 @@ import org.skep.api.node.KnownManagers;
 import org.skep.api.node.ManagerStart;
 import org.skep.api.node.NodeAddresses;
 import org.skep.api.node.NodeIdentity;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.node.state.AddressConfig;
 import org.skep.node.state.NodeRecord;
 import org.skep.node.state.StateFiles;
@@ -38,8 +38,8 @@ class NodeRestartTest extends LocalNodeFixture {
 
     @Test
     void storesUnlockKeyInClusterWithAutolock() throws Exception {
-        node.init(new Swarm.Creation(
-                Swarm.Addresses.CHOSEN,
+        node.init(new SwarmLifecycle.Creation(
+                SwarmLifecycle.Addresses.CHOSEN,
                 NodeSpec.Availability.ACTIVE,
                 ClusterSpec.newBuilder()
                         .setEncryptionConfig(EncryptionConfig.newBuilder().setAutoLockManagers(true))
@@ -60,12 +60,12 @@ class NodeRestartTest extends LocalNodeFixture {
         node.close();
         startNode(SHORT_TIMEOUTS);
 
-        Swarm.Joined joined = node.join(joinOptions("worker"));
+        SwarmLifecycle.Joined joined = node.join(joinOptions("worker"));
 
-        assertThat(joined).isEqualTo(new Swarm.Joined(FakeKeys.JOINED, false, true));
-        assertThat(node.status().state()).isEqualTo(Swarm.State.PENDING);
+        assertThat(joined).isEqualTo(new SwarmLifecycle.Joined(FakeKeys.JOINED, false, true));
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.PENDING);
         sendSessionUpdate(false);
-        assertThat(node.status().state()).isEqualTo(Swarm.State.ACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.ACTIVE);
     }
 
     @Test
@@ -86,7 +86,7 @@ class NodeRestartTest extends LocalNodeFixture {
         startNode();
         assertThat(managers().all()).containsExactly(heard.get(1), heard.get(0));
         await("+skep.worker");
-        assertThat(node.status().state()).isEqualTo(Swarm.State.PENDING);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.PENDING);
     }
 
     @Test
@@ -98,7 +98,7 @@ class NodeRestartTest extends LocalNodeFixture {
 
         startNode();
 
-        await(Swarm.State.ACTIVE);
+        await(SwarmLifecycle.State.ACTIVE);
         assertThat(components.starts).containsExactly(ManagerStart.JOIN);
     }
 
@@ -127,14 +127,14 @@ class NodeRestartTest extends LocalNodeFixture {
             node = new LocalNode(context, config(), keys, host, ports, LONG_TIMEOUTS);
         }
 
-        await(Swarm.State.LOCKED);
+        await(SwarmLifecycle.State.LOCKED);
         assertThat(components.events).containsExactly("+membership");
         assertCode("INVALID_UNLOCK_KEY", () -> node.unlock("wrong"));
-        assertCode("LOCKED", () -> node.forceNewCluster(Swarm.Addresses.CHOSEN));
+        assertCode("LOCKED", () -> node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN));
         assertCode("FORCE_REQUIRED", () -> node.leave(false));
-        assertThat(node.status().state()).isEqualTo(Swarm.State.LOCKED);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.LOCKED);
         node.unlock(FakeKeys.UNLOCK_KEY);
-        await(Swarm.State.ACTIVE);
+        await(SwarmLifecycle.State.ACTIVE);
         assertCode("NOT_LOCKED", () -> node.unlock(FakeKeys.UNLOCK_KEY));
     }
 
@@ -147,7 +147,7 @@ class NodeRestartTest extends LocalNodeFixture {
 
         startNode();
 
-        await(Swarm.State.ACTIVE);
+        await(SwarmLifecycle.State.ACTIVE);
         assertThat(node.status().advertise()).contains(new Endpoint("10.0.0.77", 2377));
         assertThat(context.getService(context.getServiceReference(NodeAddresses.class))
                         .advertise()
@@ -178,8 +178,8 @@ class NodeRestartTest extends LocalNodeFixture {
 
     @Test
     void warnsWhileAdvertiseAddressIsLost() throws Exception {
-        node.init(new Swarm.Creation(
-                new Swarm.Addresses(Optional.of("10.0.0.1"), Optional.empty(), Optional.empty()),
+        node.init(new SwarmLifecycle.Creation(
+                new SwarmLifecycle.Addresses(Optional.of("10.0.0.1"), Optional.empty(), Optional.empty()),
                 NodeSpec.Availability.ACTIVE,
                 ClusterSpec.getDefaultInstance(),
                 List.of(),
@@ -191,7 +191,7 @@ class NodeRestartTest extends LocalNodeFixture {
         eventually("the status has a warning", () -> node.status()
                 .warning()
                 .startsWith("this host no longer has its advertise address 10.0.0.1; its addresses are 10.0.0.77"));
-        assertThat(node.status().state()).isEqualTo(Swarm.State.ACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.ACTIVE);
 
         host.add("eth1", "10.0.0.1");
         eventually("the warning is cleared", () -> node.status().warning().isEmpty());
@@ -200,8 +200,8 @@ class NodeRestartTest extends LocalNodeFixture {
     @Test
     void dataPathFollowsItsInterface() throws Exception {
         host.add("eth1", "192.0.2.1");
-        node.init(new Swarm.Creation(
-                new Swarm.Addresses(Optional.of("10.0.0.1"), Optional.empty(), Optional.of("eth1")),
+        node.init(new SwarmLifecycle.Creation(
+                new SwarmLifecycle.Addresses(Optional.of("10.0.0.1"), Optional.empty(), Optional.of("eth1")),
                 NodeSpec.Availability.ACTIVE,
                 ClusterSpec.getDefaultInstance(),
                 List.of(),
@@ -218,11 +218,11 @@ class NodeRestartTest extends LocalNodeFixture {
         join("worker");
         node.close();
         startNode();
-        await(Swarm.State.PENDING);
+        await(SwarmLifecycle.State.PENDING);
 
         keys.expire(Instant.parse("2027-01-02T03:04:05Z"));
 
-        assertThat(node.status().state()).isEqualTo(Swarm.State.ERROR);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.ERROR);
         assertThat(node.status().error())
                 .startsWith(
                         "the certificate of this node expired at 2027-01-02T03:04:05Z: managers no longer accept it");
@@ -254,7 +254,7 @@ class NodeRestartTest extends LocalNodeFixture {
             tx.create(manager("lost"));
         });
 
-        String id = node.forceNewCluster(Swarm.Addresses.CHOSEN);
+        String id = node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN);
 
         assertThat(id).isEqualTo(FakeKeys.JOINED);
         assertThat(components.starts).endsWith(ManagerStart.FORCE_NEW_CLUSTER);
@@ -333,7 +333,7 @@ class NodeRestartTest extends LocalNodeFixture {
 
         startNode();
 
-        await(Swarm.State.ERROR);
+        await(SwarmLifecycle.State.ERROR);
         assertThat(node.status().error()).contains("x".repeat(25), FakeKeys.JOINED);
         assertThat(components.events).doesNotContain("+skep.worker");
     }
@@ -356,7 +356,7 @@ class NodeRestartTest extends LocalNodeFixture {
 
         startNode();
 
-        await(Swarm.State.INACTIVE);
+        await(SwarmLifecycle.State.INACTIVE);
         assertThat(directory.resolve("raft")).doesNotExist();
         assertThat(directory.resolve("raft.old")).doesNotExist();
         assertThat(directory.resolve("keys")).doesNotExist();
@@ -387,7 +387,7 @@ class NodeRestartTest extends LocalNodeFixture {
         components.restarted = true;
         startNode();
         await("+skep.leader");
-        await(Swarm.State.ACTIVE);
+        await(SwarmLifecycle.State.ACTIVE);
         assertThat(node.status().nodeId()).isEqualTo(id);
         assertThat(components.events).startsWith("+membership", "+skep.manager");
     }
@@ -415,7 +415,7 @@ class NodeRestartTest extends LocalNodeFixture {
 
         startNode();
 
-        assertThat(node.status().state()).isEqualTo(Swarm.State.ERROR);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.ERROR);
         assertThat(node.status().error()).contains("node.json");
         assertThat(node.status().remedy()).contains("repair or move the file");
         assertCode("STATE_DAMAGED", () -> node.init(INIT_OPTIONS));

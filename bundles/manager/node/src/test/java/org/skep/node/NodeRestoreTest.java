@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Config;
@@ -79,24 +79,24 @@ class NodeRestoreTest extends LocalNodeFixture {
         components.raftFailure = "cannot listen on 0.0.0.0:2378: Address already in use";
         List<ThrowingCallable> commands = List.of(
                 () -> node.init(INIT_OPTIONS),
-                () -> node.restore(BACKUP, Swarm.Addresses.CHOSEN),
+                () -> node.restore(BACKUP, SwarmLifecycle.Addresses.CHOSEN),
                 () -> node.join(joinOptions("manager")));
 
         for (ThrowingCallable command : commands) {
             assertThatThrownBy(command).hasMessage(components.raftFailure);
-            assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+            assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
             assertThat(directory.resolve("raft")).doesNotExist();
         }
 
         assertThat(components.events).doesNotContain("+skep.worker");
         components.raftFailure = "";
         node.init(INIT_OPTIONS);
-        assertThat(node.status().state()).isEqualTo(Swarm.State.ACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.ACTIVE);
     }
 
     @Test
     void demotesOldManagersAndKeepsTasks() throws Exception {
-        String id = node.restore(BACKUP, Swarm.Addresses.CHOSEN);
+        String id = node.restore(BACKUP, SwarmLifecycle.Addresses.CHOSEN);
 
         await("+skep.leader");
         assertThat(keys.calls()).containsExactly("create under then");
@@ -134,7 +134,7 @@ class NodeRestoreTest extends LocalNodeFixture {
                     .build());
         }
 
-        node.restore(Backup.of(Instant.EPOCH, "old", "0.1.0", objects), Swarm.Addresses.CHOSEN);
+        node.restore(Backup.of(Instant.EPOCH, "old", "0.1.0", objects), SwarmLifecycle.Addresses.CHOSEN);
 
         View now = components.store.view();
         assertThat(now.cluster()).isPresent();
@@ -158,8 +158,8 @@ class NodeRestoreTest extends LocalNodeFixture {
                         ObjectChange.newBuilder().setCluster(cluster).build(),
                         ObjectChange.newBuilder().setService(service).build()));
 
-        assertCode("CAPACITY_EXCEEDED", () -> node.restore(large, Swarm.Addresses.CHOSEN));
-        assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertCode("CAPACITY_EXCEEDED", () -> node.restore(large, SwarmLifecycle.Addresses.CHOSEN));
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
     }
 
     @Test
@@ -167,9 +167,9 @@ class NodeRestoreTest extends LocalNodeFixture {
         components.electable = false;
         node.close();
         startNode(SHORT_TIMEOUTS);
-        assertCode("NO_LEADER", () -> node.restore(BACKUP, Swarm.Addresses.CHOSEN));
+        assertCode("NO_LEADER", () -> node.restore(BACKUP, SwarmLifecycle.Addresses.CHOSEN));
 
-        assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
         node.close();
         startNode();
         components.electable = true;

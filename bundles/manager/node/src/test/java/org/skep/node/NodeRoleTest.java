@@ -12,7 +12,7 @@ import org.skep.api.SkepException;
 import org.skep.api.node.ManagerStart;
 import org.skep.api.node.NodeFacts;
 import org.skep.api.node.NodeIdentity;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 
 /** Tests how a node follows the role that the managers assign. */
 class NodeRoleTest extends LocalNodeFixture {
@@ -52,7 +52,7 @@ class NodeRoleTest extends LocalNodeFixture {
 
         node.leave(false);
 
-        assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
     }
 
     @Test
@@ -86,7 +86,7 @@ class NodeRoleTest extends LocalNodeFixture {
         sendSessionUpdate(false);
         node.leave(false);
 
-        assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
         assertThat(components.starts).isEmpty();
     }
 
@@ -117,7 +117,7 @@ class NodeRoleTest extends LocalNodeFixture {
         assertTimeoutPreemptively(TIMEOUT, () -> {
             assertCode("ALREADY_IN_SWARM", () -> node.init(INIT_OPTIONS));
             assertCode("ALREADY_IN_SWARM", () -> node.join(joinOptions("worker")));
-            assertCode("NOT_A_MANAGER", () -> node.forceNewCluster(Swarm.Addresses.CHOSEN));
+            assertCode("NOT_A_MANAGER", () -> node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN));
         });
 
         keys.unblockRenewals();
@@ -133,7 +133,8 @@ class NodeRoleTest extends LocalNodeFixture {
         eventually("renewal", () -> keys.calls().contains("renew false"));
 
         assertTimeoutPreemptively(
-                TIMEOUT, () -> assertCode("NOT_A_MANAGER", () -> node.forceNewCluster(Swarm.Addresses.CHOSEN)));
+                TIMEOUT,
+                () -> assertCode("NOT_A_MANAGER", () -> node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN)));
 
         assertThat(components.starts).doesNotContain(ManagerStart.FORCE_NEW_CLUSTER);
         keys.unblockRenewals();
@@ -229,12 +230,12 @@ class NodeRoleTest extends LocalNodeFixture {
         context.getService(context.getServiceReference(NodeFacts.class))
                 .refused("this node was removed from the swarm");
 
-        assertThat(node.status().state()).isEqualTo(Swarm.State.ERROR);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.ERROR);
         assertThat(node.status().error()).contains("was removed", "swarm leave");
         assertThat(node.status().remedy()).startsWith("leave with \"swarm leave\"");
         assertThat(directory.resolve("keys")).exists();
         node.leave(false);
-        assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
     }
 
     /**

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.node.state.KeptStateFiles;
 import org.skep.pki.RootRotation;
 import org.skep.pki.RootSignatures;
@@ -215,7 +215,7 @@ class NodeStepDownTest extends LocalNodeFixture {
         sendSessionUpdate(false);
 
         eventually("the demotion is refused", () -> node.status().error().contains("has replaced"));
-        assertThat(node.status().state()).isEqualTo(Swarm.State.ACTIVE);
+        assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.ACTIVE);
         assertThat(directory.resolve("raft/log")).exists();
     }
 }

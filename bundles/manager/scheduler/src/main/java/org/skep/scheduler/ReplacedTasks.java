@@ -7,7 +7,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.store.View;
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
 
 /**
@@ -29,7 +29,7 @@ record ReplacedTasks(View view, NodeIndex index) {
                         && other.getSlot() == task.getSlot()
                         && (!other.getSpecVersion().equals(task.getSpecVersion())
                                 || ConstraintRejection.mayStillRun(other))
-                        && NodeInfo.holdsResources(other))
+                        && PlacementNode.holdsResources(other))
                 .toList();
     }
 

@@ -30,7 +30,7 @@ import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Reconciler;
 import org.skep.store.loop.Timers;
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeUse;
@@ -179,8 +179,8 @@ final class SchedulerLoop implements Reconciler {
     }
 
     private static boolean freesCapacity(Task before, Task after) {
-        return NodeInfo.holdsResources(before) && (after == null || !NodeInfo.holdsResources(after))
-                || NodeInfo.active(before) && (after == null || !NodeInfo.active(after));
+        return PlacementNode.holdsResources(before) && (after == null || !PlacementNode.holdsResources(after))
+                || PlacementNode.active(before) && (after == null || !PlacementNode.active(after));
     }
 
     private void indexAndClassify(Task task) {
@@ -191,12 +191,12 @@ final class SchedulerLoop implements Reconciler {
     /** Files a pending task under the tasks to schedule, or under the tasks to shut down if it should not run. */
     private void classify(Task task) {
         boolean pending = task.getStatus().getState() == TaskState.PENDING;
-        if (pending && NodeInfo.active(task)) {
+        if (pending && PlacementNode.active(task)) {
             pendingTasks.put(task);
         } else {
             pendingTasks.remove(task.getId());
         }
-        if (pending && !NodeInfo.active(task)) {
+        if (pending && !PlacementNode.active(task)) {
             stoppedBeforeAssignment.put(task.getId(), task);
         } else {
             stoppedBeforeAssignment.remove(task.getId());
@@ -320,7 +320,7 @@ final class SchedulerLoop implements Reconciler {
             }
             while (!group.isEmpty()) {
                 Task task = replacements.isEmpty() ? group.first() : replacements.remove();
-                NodeInfo node = selector.next();
+                PlacementNode node = selector.next();
                 if (node == null) {
                     return placer.explainFailure(group.groupKey(), requirements);
                 }

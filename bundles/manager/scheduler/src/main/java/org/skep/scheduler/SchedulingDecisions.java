@@ -16,7 +16,7 @@ import org.skep.store.Store;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeUse;
 
@@ -35,7 +35,7 @@ final class SchedulingDecisions {
     }
 
     /** @return the task as it will be stored */
-    Task assign(Task task, NodeInfo node) {
+    Task assign(Task task, PlacementNode node) {
         Task assigned = task.toBuilder()
                 .setNodeId(node.nodeId())
                 .clearAssignedGenericResources()
@@ -123,7 +123,9 @@ final class SchedulingDecisions {
         if (current == null
                 || current.getStatus().getState() != TaskState.PENDING
                 || assigned
-                        && !(NodeInfo.active(current) && canTake(tx, decision) && hasUnchangedVolumes(tx, decision))) {
+                        && !(PlacementNode.active(current)
+                                && canTake(tx, decision)
+                                && hasUnchangedVolumes(tx, decision))) {
             if (assigned) {
                 dropped.add(decision);
             }
@@ -161,7 +163,10 @@ final class SchedulingDecisions {
     }
 
     private static boolean canTake(View view, Task task) {
-        return view.nodes().get(task.getNodeId()).filter(NodeInfo::isAvailable).isPresent()
+        return view.nodes()
+                        .get(task.getNodeId())
+                        .filter(PlacementNode::isAvailable)
+                        .isPresent()
                 || new DrainRules(view).mayStart(task, task.getNodeId());
     }
 }

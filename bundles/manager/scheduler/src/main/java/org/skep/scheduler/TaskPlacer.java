@@ -19,7 +19,7 @@ import org.skep.scheduler.strategy.StrategyRegistry;
 import org.skep.store.View;
 import org.skep.store.placement.FilterRejections;
 import org.skep.store.placement.NodeFilter;
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
 import org.skep.store.volume.DrainRules;
 
@@ -51,7 +51,7 @@ final class TaskPlacer {
         StrategyAdapter strategy = strategies
                 .find(requirements.strategy())
                 .orElseThrow(() -> StrategyException.missing(requirements.strategy()));
-        Map<NodeInfo, Integer> avoided = faultyNodes(requirements);
+        Map<PlacementNode, Integer> avoided = faultyNodes(requirements);
         if (first != null) {
             new ImageAffinity(view, index)
                     .nodesWithoutPull(first)
@@ -71,8 +71,8 @@ final class TaskPlacer {
                 : SpreadTree.create(index.all(), requirements.spreadLabels(), requirements, scorer);
     }
 
-    private Map<NodeInfo, Integer> faultyNodes(TaskRequirements requirements) {
-        Map<NodeInfo, Integer> nodes = new HashMap<>();
+    private Map<PlacementNode, Integer> faultyNodes(TaskRequirements requirements) {
+        Map<PlacementNode, Integer> nodes = new HashMap<>();
         failures.faultyNodes(requirements.key())
                 .forEach((id, count) -> index.get(id).ifPresent(node -> nodes.put(node, count)));
         return nodes;
@@ -82,7 +82,7 @@ final class TaskPlacer {
         return index.get(nodeId).filter(node -> canTake(node, requirements)).isPresent();
     }
 
-    private static boolean canTake(NodeInfo node, TaskRequirements requirements) {
+    private static boolean canTake(PlacementNode node, TaskRequirements requirements) {
         return NodeFilter.findRejecting(node, requirements).isEmpty();
     }
 

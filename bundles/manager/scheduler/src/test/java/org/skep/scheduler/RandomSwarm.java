@@ -27,7 +27,7 @@ import org.skep.store.Kind;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.loop.StoreLoop;
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
 
@@ -93,7 +93,7 @@ final class RandomSwarm {
 
     /** Moves the task to the node and assigns its generic resources there. */
     void move(Task task, Node node) {
-        NodeInfo info = NodeIndex.of(view()).get(node.getId()).orElseThrow();
+        PlacementNode info = NodeIndex.of(view()).get(node.getId()).orElseThrow();
         store.write(tx -> tx.update(task.toBuilder()
                 .setNodeId(node.getId())
                 .clearAssignedGenericResources()
@@ -105,8 +105,9 @@ final class RandomSwarm {
 
     /** Marks all assigned tasks as running. */
     void start() {
-        store.write(
-                tx -> tx.tasks().all().stream().filter(NodeInfo::holdsResources).forEach(task -> {
+        store.write(tx -> tx.tasks().all().stream()
+                .filter(PlacementNode::holdsResources)
+                .forEach(task -> {
                     Task.Builder running = task.toBuilder();
                     running.getStatusBuilder().setState(TaskState.RUNNING);
                     tx.update(running.build());
@@ -123,8 +124,8 @@ final class RandomSwarm {
                 case 2 -> put(tx, target, state(target / NODES));
                 case 3 -> remove(tx, target);
                 case 4, 5, 6 -> createTasks(tx, target);
-                case 7 -> change(tx, target, task -> NodeInfo.holdsResources(task), this::end);
-                case 8 -> change(tx, target, NodeInfo::active, task -> task.setDesiredState(TaskState.SHUTDOWN));
+                case 7 -> change(tx, target, task -> PlacementNode.holdsResources(task), this::end);
+                case 8 -> change(tx, target, PlacementNode::active, task -> task.setDesiredState(TaskState.SHUTDOWN));
                 default -> deleteTask(tx, target);
             }
         });

@@ -12,7 +12,7 @@ import org.skep.protocol.placement.Constraint;
 import org.skep.protocol.placement.PublishedPorts;
 import org.skep.protocol.placement.PublishedPorts.HostPort;
 import org.skep.store.View;
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 
 /** A simple, slow reference implementation of the placement rules, computed directly from the store. */
 final class ReferencePlacementRules {
@@ -36,7 +36,7 @@ final class ReferencePlacementRules {
 
     /** @param extraTasks the number of additional identical tasks that must fit */
     private boolean isValidAssignment(Task task, Node node, int extraTasks) {
-        return NodeInfo.isAvailable(node)
+        return PlacementNode.isAvailable(node)
                 && Constraint.allMet(
                         Constraint.parseAll(task.getSpec().getPlacement().getConstraintsList()), node)
                 && resourcesSuffice(task, node, extraTasks)
@@ -83,14 +83,14 @@ final class ReferencePlacementRules {
         long limit = task.getSpec().getPlacement().getMaxReplicas();
         long here = view.tasks().onNode(node.getId()).stream()
                 .filter(other -> other.getServiceId().equals(task.getServiceId()))
-                .filter(other -> other.getStatus().getState() != TaskState.PENDING && NodeInfo.active(other))
+                .filter(other -> other.getStatus().getState() != TaskState.PENDING && PlacementNode.active(other))
                 .count();
         return limit == 0 || here + extraTasks <= limit;
     }
 
     private Collection<Task> tasksHoldingResources(Node node) {
         return view.tasks().onNode(node.getId()).stream()
-                .filter(NodeInfo::holdsResources)
+                .filter(PlacementNode::holdsResources)
                 .toList();
     }
 

@@ -29,7 +29,7 @@ import org.skep.scheduler.strategy.StrategyAdapter;
 import org.skep.scheduler.strategy.StrategyRegistry;
 import org.skep.store.View;
 import org.skep.store.placement.NodeFilter;
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
 
 /** Checks invariants of the scheduler under random sequences of changes. */
@@ -78,7 +78,7 @@ class SchedulerPropertiesTest {
         for (Node node : view.nodes().all()) {
             Set<GenericResource> given = new HashSet<>();
             view.tasks().onNode(node.getId()).stream()
-                    .filter(NodeInfo::holdsResources)
+                    .filter(PlacementNode::holdsResources)
                     .flatMap(task -> task.getAssignedGenericResourcesList().stream())
                     .forEach(resource -> assertThat(given.add(resource)).isTrue());
         }
@@ -96,7 +96,7 @@ class SchedulerPropertiesTest {
         }
         ReferencePlacementRules rules = new ReferencePlacementRules(swarm.view());
         for (Task task : swarm.view().tasks().all()) {
-            if (task.getStatus().getState() == TaskState.PENDING && NodeInfo.active(task)) {
+            if (task.getStatus().getState() == TaskState.PENDING && PlacementNode.active(task)) {
                 assertThat(swarm.view().nodes().all()).noneMatch(node -> rules.allows(task, node));
                 assertThat(task.getStatus().getErr()).matches("no suitable node.*|node n\\d does not exist");
             }
@@ -157,20 +157,20 @@ class SchedulerPropertiesTest {
         NodeIndex index = NodeIndex.of(view);
         RecentFailures failures = RecentFailures.of(view, now);
         TaskRequirements needs = TaskRequirements.of(tasks.get(0), view);
-        Map<NodeInfo, Integer> faulty = new HashMap<>();
+        Map<PlacementNode, Integer> faulty = new HashMap<>();
         failures.faultyNodes(needs.key())
                 .forEach((node, count) -> index.get(node).ifPresent(info -> faulty.put(info, count)));
         NodeScorer judge =
                 new NodeScorer(new StrategyRegistry().find(needs.strategy()).orElseThrow(), needs.serviceId(), faulty);
         List<String> nodes = new ArrayList<>();
         for (Task task : tasks) {
-            Optional<NodeInfo> best = index.all().stream()
+            Optional<PlacementNode> best = index.all().stream()
                     .filter(node -> NodeFilter.findRejecting(node, needs).isEmpty())
                     .map(judge::score)
                     .min(Comparator.naturalOrder())
                     .map(NodeScore::node);
             best.ifPresent(node -> index.put(new SchedulingDecisions(null, now).assign(task, node)));
-            nodes.add(best.map(NodeInfo::nodeId).orElse(""));
+            nodes.add(best.map(PlacementNode::nodeId).orElse(""));
         }
         return nodes.stream().sorted().toList();
     }

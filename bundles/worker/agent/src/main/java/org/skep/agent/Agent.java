@@ -30,7 +30,7 @@ import org.skep.agent.request.NodeRequestProvider;
 import org.skep.agent.session.NodeDescriber;
 import org.skep.agent.session.SessionUpdateForwarder;
 import org.skep.agent.support.DriverRegistry;
-import org.skep.agent.upgrade.UpgradeReconciler;
+import org.skep.agent.upgrade.VersionReconciler;
 import org.skep.api.SkepException;
 import org.skep.api.file.TmpfsLocations;
 import org.skep.api.node.ApiCertificates;
@@ -78,7 +78,7 @@ public final class Agent implements Departure {
     private final PluginReconciler plugins = new PluginReconciler(loop, blockingExecutor);
     private final AtomicReference<SwarmBundles> pluginInstaller = new AtomicReference<>();
     private final List<NodeRequestProvider> requestProviders = new CopyOnWriteArrayList<>();
-    private final UpgradeReconciler upgrades;
+    private final VersionReconciler upgrades;
     private final NodeDescriber describer;
     private final Worker worker;
     private final DriverRegistry drivers;
@@ -95,7 +95,7 @@ public final class Agent implements Departure {
             @Reference NodeResourceCache resources) {
         this.resources = resources;
         this.drivers = drivers;
-        upgrades = new UpgradeReconciler(config.version(), loop, blockingExecutor);
+        upgrades = new VersionReconciler(config.version(), loop, blockingExecutor);
         describer = new NodeDescriber(
                 config, drivers, networks::containers, TmpfsLocations::isAvailable, plugins::state, upgrades::state);
         worker = new Worker(

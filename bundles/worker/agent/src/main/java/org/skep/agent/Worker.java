@@ -35,7 +35,7 @@ import org.skep.agent.task.TaskAttachments;
 import org.skep.agent.task.TaskContext;
 import org.skep.agent.task.TaskManager;
 import org.skep.agent.task.TemplateExpander;
-import org.skep.agent.upgrade.UpgradeReconciler;
+import org.skep.agent.upgrade.VersionReconciler;
 import org.skep.agent.volume.RestoreJournal;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.network.SwarmNetworks;
@@ -75,7 +75,7 @@ final class Worker implements ManagerSession.Events {
     private final StatusReporter reporter;
     private final PluginReconciler plugins;
     private final NodeResourceCache resources;
-    private final UpgradeReconciler upgrades;
+    private final VersionReconciler upgrades;
     private final SwarmAccessCopy userAccessCopy;
     private final LogArchive logArchive;
     private final LogSubscriptions logs;
@@ -120,7 +120,7 @@ final class Worker implements ManagerSession.Events {
             NodeDescriber describer,
             PluginReconciler plugins,
             NodeResourceCache resources,
-            UpgradeReconciler upgrades,
+            VersionReconciler upgrades,
             List<NodeRequestProvider> requestProviders,
             Loop loop,
             ExecutorService blockingExecutor,

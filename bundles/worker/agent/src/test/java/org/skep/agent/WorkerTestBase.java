@@ -25,7 +25,7 @@ import org.skep.agent.plugin.NodeResourceCache;
 import org.skep.agent.plugin.PluginReconciler;
 import org.skep.agent.session.NodeDescriber;
 import org.skep.agent.support.DriverRegistry;
-import org.skep.agent.upgrade.UpgradeReconciler;
+import org.skep.agent.upgrade.VersionReconciler;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.runtime.NodeRuntime;
@@ -82,7 +82,7 @@ public abstract class WorkerTestBase {
 
     PluginReconciler plugins;
 
-    UpgradeReconciler version;
+    VersionReconciler version;
 
     Worker worker;
 
@@ -109,7 +109,7 @@ public abstract class WorkerTestBase {
         networks = new NetworkMapCache(stateDir, MEMBERSHIP, loop);
         workers = Executors.newCachedThreadPool();
         plugins = new PluginReconciler(loop, workers);
-        version = new UpgradeReconciler(config().version(), loop, workers);
+        version = new VersionReconciler(config().version(), loop, workers);
         worker = new Worker(
                 stateDir,
                 () -> memory,

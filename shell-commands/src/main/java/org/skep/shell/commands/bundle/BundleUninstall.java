@@ -14,7 +14,7 @@ import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.plugins.Change;
+import org.skep.plugins.BundleChange;
 import org.skep.plugins.Plugins;
 import org.skep.shell.commands.plugin.DriverUsers;
 import picocli.CommandLine.Command;
@@ -57,7 +57,7 @@ public final class BundleUninstall implements ShellCommand {
                                 || String.valueOf(info.id()).equals(bundle))) {
             return Outcome.done();
         }
-        Change change = plugins.uninstall(bundle);
+        BundleChange change = plugins.uninstall(bundle);
         driverWarnings().forEach(warning -> session.err().println("WARNING! " + warning));
         return options.apply(change, session);
     }

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.skep.api.SkepException;
 import org.skep.api.node.Endpoint;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.docker.json.ClusterTree;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.ClusterSpec;
@@ -31,14 +31,14 @@ import org.skep.shell.commands.listing.NaturalOrder;
  * @param error why the node is not working or cannot read the cluster state; empty if there is no error
  */
 record SwarmSection(
-        Swarm.Status status,
+        SwarmLifecycle.Status status,
         Optional<Cluster> cluster,
         List<Node> nodes,
         Optional<CapacityUsage> capacity,
         String error) {
 
-    static SwarmSection of(Swarm.Status status, Control control) {
-        if (status.state() != Swarm.State.ACTIVE || !status.manager()) {
+    static SwarmSection of(SwarmLifecycle.Status status, Control control) {
+        if (status.state() != SwarmLifecycle.State.ACTIVE || !status.manager()) {
             return new SwarmSection(status, Optional.empty(), List.of(), Optional.empty(), status.error());
         }
         try {
@@ -62,7 +62,7 @@ record SwarmSection(
     }
 
     void print(KeyValueLayout layout) {
-        if (status.state() == Swarm.State.INACTIVE || status.state() == Swarm.State.LOCKED) {
+        if (status.state() == SwarmLifecycle.State.INACTIVE || status.state() == SwarmLifecycle.State.LOCKED) {
             return;
         }
         layout.field("NodeID", status.nodeId())

@@ -19,7 +19,7 @@ import org.skep.api.command.ShellCommand;
 import org.skep.api.network.HostNetworking;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.shell.commands.FormatOption;
@@ -40,7 +40,7 @@ public final class SystemInfo implements ShellCommand {
     private FormatOption format = new FormatOption();
 
     private final Control control;
-    private final Swarm swarm;
+    private final SwarmLifecycle swarm;
     private final NodeConfig config;
     private final Features features;
     private final List<HostNetworking> networking;
@@ -48,7 +48,7 @@ public final class SystemInfo implements ShellCommand {
     @Activate
     public SystemInfo(
             @Reference Control control,
-            @Reference Swarm swarm,
+            @Reference SwarmLifecycle swarm,
             @Reference NodeConfig config,
             @Reference Features features,
             @Reference(policyOption = ReferencePolicyOption.GREEDY) List<HostNetworking> networking) {
@@ -66,7 +66,7 @@ public final class SystemInfo implements ShellCommand {
         if (format.isSet()) {
             return format.print(tree(section, warnings));
         }
-        Swarm.Status status = section.status();
+        SwarmLifecycle.Status status = section.status();
         return KeyValueLayout.unaligned()
                 .group("Server", server -> server.field("Name", status.hostname())
                         .field("Server Version", config.version())
@@ -85,7 +85,7 @@ public final class SystemInfo implements ShellCommand {
     }
 
     /** Returns warnings about missing host networking features, and about the engine. */
-    private List<String> warnings(Swarm.Status status) throws InterruptedException {
+    private List<String> warnings(SwarmLifecycle.Status status) throws InterruptedException {
         List<String> warnings = new ArrayList<>();
         networking.forEach(host -> warnings.addAll(host.warnings()));
         Optional<EngineWarning> engine = features.find(EngineWarning.class);
@@ -95,7 +95,7 @@ public final class SystemInfo implements ShellCommand {
         return warnings;
     }
 
-    private static String runtime(Swarm.Status status) {
+    private static String runtime(SwarmLifecycle.Status status) {
         return status.runtime().isEmpty() ? "none" : (status.runtime() + " " + status.runtimeVersion()).strip();
     }
 
@@ -109,7 +109,7 @@ public final class SystemInfo implements ShellCommand {
     }
 
     private Map<String, Object> tree(SwarmSection section, List<String> warnings) {
-        Swarm.Status status = section.status();
+        SwarmLifecycle.Status status = section.status();
         Map<String, Object> tree = new LinkedHashMap<>();
         tree.put("ID", status.nodeId());
         tree.put("Name", status.hostname());

@@ -12,7 +12,7 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
 import org.skep.api.node.NodeConfig;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.shell.commands.FormatOption;
@@ -31,18 +31,18 @@ public final class VersionInfo implements ShellCommand {
     @Mixin
     private FormatOption format = new FormatOption();
 
-    private final Swarm swarm;
+    private final SwarmLifecycle swarm;
     private final NodeConfig config;
 
     @Activate
-    public VersionInfo(@Reference Swarm swarm, @Reference NodeConfig config) {
+    public VersionInfo(@Reference SwarmLifecycle swarm, @Reference NodeConfig config) {
         this.swarm = swarm;
         this.config = config;
     }
 
     @Override
     public Outcome run(Session session) {
-        Swarm.Status status = swarm.status();
+        SwarmLifecycle.Status status = swarm.status();
         // bin/skepd sets the property from lib/commit.
         String commit = System.getProperty("skep.commit", "unknown");
         String java = Runtime.version().toString();

@@ -23,7 +23,7 @@ public final class TaskListing {
     private ListOptions options = new ListOptions();
 
     @Mixin
-    private FilterOption filter = new FilterOption(() -> TaskTable.keys(node -> node));
+    private FilterOption filter = new FilterOption(() -> TaskTableFormat.keys(node -> node));
 
     @Option(names = "--no-resolve", description = "Do not map IDs to names")
     private boolean noResolve;
@@ -36,7 +36,7 @@ public final class TaskListing {
             Function<String, List<Task>> lookup,
             Instant now) {
         Map<String, String> nodeIdsByName = new HashMap<>();
-        Predicate<Task> matches = filter.toPredicate(TaskTable.keys(node -> nodeIdsByName.computeIfAbsent(
+        Predicate<Task> matches = filter.toPredicate(TaskTableFormat.keys(node -> nodeIdsByName.computeIfAbsent(
                 node, name -> control.nodes().get(name).getId())));
         LookupResult<List<Task>> found = LookupResult.of(references, lookup);
         if (found.objects().isEmpty()) {
@@ -44,7 +44,7 @@ public final class TaskListing {
         }
         List<Task> tasks =
                 found.objects().stream().flatMap(List::stream).filter(matches).toList();
-        TaskTable table = new TaskTable(now, control.nodes().list(), !noResolve);
+        TaskTableFormat table = new TaskTableFormat(now, control.nodes().list(), !noResolve);
         // The shell counts a table only while printing it, and sorting the rows also needs memory for each task.
         return found.outcome(budget.reserve(
                 tasks,

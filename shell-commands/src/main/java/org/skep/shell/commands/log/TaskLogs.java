@@ -15,7 +15,7 @@ import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.shell.commands.completion.TaskNames;
+import org.skep.shell.commands.completion.TaskCandidates;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "logs", description = "Fetch the logs of a task")
 public final class TaskLogs implements ShellCommand {
 
-    @Parameters(paramLabel = "TASK", description = "Task name or ID", completionCandidates = TaskNames.class)
+    @Parameters(paramLabel = "TASK", description = "Task name or ID", completionCandidates = TaskCandidates.class)
     private String task;
 
     @Mixin

@@ -17,7 +17,7 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.docker.json.NodeTree;
@@ -61,10 +61,10 @@ public final class NodeLs implements ShellCommand {
     private FilterOption filter = new FilterOption(() -> FILTER_KEYS);
 
     private final Control control;
-    private final Swarm swarm;
+    private final SwarmLifecycle swarm;
 
     @Activate
-    public NodeLs(@Reference Control control, @Reference Swarm swarm) {
+    public NodeLs(@Reference Control control, @Reference SwarmLifecycle swarm) {
         this.control = control;
         this.swarm = swarm;
     }

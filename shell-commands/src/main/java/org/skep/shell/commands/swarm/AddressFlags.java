@@ -2,7 +2,7 @@ package org.skep.shell.commands.swarm;
 
 import java.util.Optional;
 import org.skep.api.command.Recorded;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import picocli.CommandLine.Option;
 
 /** Mixin with the address flags of {@code swarm init} and {@code swarm join}. */
@@ -29,7 +29,7 @@ public final class AddressFlags {
             description = "Address or interface to use for data path traffic")
     private Optional<String> dataPath = Optional.empty();
 
-    Swarm.Addresses addresses() {
-        return new Swarm.Addresses(advertise, listen, dataPath);
+    SwarmLifecycle.Addresses addresses() {
+        return new SwarmLifecycle.Addresses(advertise, listen, dataPath);
     }
 }

@@ -11,7 +11,7 @@ import org.skep.api.command.Column;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.protocol.Node;
 import org.skep.protocol.control.Manager;
 import org.skep.protocol.control.Managers;
@@ -25,7 +25,7 @@ import org.skep.shell.commands.listing.NaturalOrder;
  * @param managersStatus the Raft status of all managers
  * @param changingRoles nodes whose role is changing; their status message reports the progress
  */
-record ManagerStatusReport(Swarm.Status localStatus, Managers managersStatus, List<Node> changingRoles) {
+record ManagerStatusReport(SwarmLifecycle.Status localStatus, Managers managersStatus, List<Node> changingRoles) {
 
     private static final List<Column<Row>> COLUMNS = List.of(
             Column.of("ID", "ID", row -> row.manager().getNodeId() + (row.self() ? " *" : "")),

@@ -16,7 +16,7 @@ import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
 import org.skep.api.node.Endpoint;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Cluster;
@@ -97,12 +97,12 @@ public final class SwarmInit implements ShellCommand, Validatable {
     @Mixin
     private IfNotExistsOption ifNotExists = new IfNotExistsOption();
 
-    private final Swarm swarm;
+    private final SwarmLifecycle swarm;
     private final Control control;
     private CommandSpec command;
 
     @Activate
-    public SwarmInit(@Reference Swarm swarm, @Reference Control control) {
+    public SwarmInit(@Reference SwarmLifecycle swarm, @Reference Control control) {
         this.swarm = swarm;
         this.control = control;
     }
@@ -144,8 +144,8 @@ public final class SwarmInit implements ShellCommand, Validatable {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        Swarm.Status status = swarm.membership();
-        if (ifNotExists.isSet() && status.state() == Swarm.State.ACTIVE) {
+        SwarmLifecycle.Status status = swarm.membership();
+        if (ifNotExists.isSet() && status.state() == SwarmLifecycle.State.ACTIVE) {
             differences(status).warn(session, "the swarm", "see \"info\" and \"swarm update\"");
             return Outcome.text("This node (" + status.nodeId() + ") is already part of a swarm.");
         }
@@ -155,7 +155,7 @@ public final class SwarmInit implements ShellCommand, Validatable {
     }
 
     /** Compares only the flags that are set, because a script may change other settings later. */
-    private Differences differences(Swarm.Status status) {
+    private Differences differences(SwarmLifecycle.Status status) {
         if (!status.manager()) {
             return new Differences(List.of("the role of this node, which is a worker"));
         }
@@ -194,7 +194,7 @@ public final class SwarmInit implements ShellCommand, Validatable {
     }
 
     /** The name of an interface cannot be compared, because the node stores only the address. */
-    private static boolean advertisesOther(Swarm.Status status, String requested) {
+    private static boolean advertisesOther(SwarmLifecycle.Status status, String requested) {
         return requested.matches("[0-9.]+(:[0-9]+)?")
                 && status.advertise()
                         .map(Endpoint::toString)
@@ -209,7 +209,7 @@ public final class SwarmInit implements ShellCommand, Validatable {
     private String create() throws InterruptedException {
         ClusterSpec.Builder spec = ClusterSpec.newBuilder();
         clusterFlags.apply(spec);
-        return swarm.init(new Swarm.Creation(
+        return swarm.init(new SwarmLifecycle.Creation(
                 addresses.addresses(),
                 (availability == null ? NodeAvailability.ACTIVE : availability).toSpec(),
                 spec.build(),

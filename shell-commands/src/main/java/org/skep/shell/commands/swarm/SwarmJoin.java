@@ -16,7 +16,7 @@ import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StillRunning;
 import org.skep.api.command.TimeoutOption;
 import org.skep.api.node.Endpoint;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.shell.commands.node.NodeAvailability;
@@ -62,18 +62,18 @@ public final class SwarmJoin implements ShellCommand {
     @Mixin
     private TimeoutOption timeout = new TimeoutOption();
 
-    private final Swarm swarm;
+    private final SwarmLifecycle swarm;
 
     @Activate
-    public SwarmJoin(@Reference Swarm swarm) {
+    public SwarmJoin(@Reference SwarmLifecycle swarm) {
         this.swarm = swarm;
     }
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
         String joinToken = token.equals("-") ? session.secret("Enter join token: ") : token;
-        Swarm.Status status = swarm.membership();
-        if (ifNotExists.isSet() && status.state() == Swarm.State.ACTIVE) {
+        SwarmLifecycle.Status status = swarm.membership();
+        if (ifNotExists.isSet() && status.state() == SwarmLifecycle.State.ACTIVE) {
             // The node stores only the IP addresses of managers, so a host name cannot be compared.
             if (manager.host().matches("[0-9.]+|.*:.*") && !status.managers().contains(manager)) {
                 session.err()
@@ -82,9 +82,9 @@ public final class SwarmJoin implements ShellCommand {
             }
             return Outcome.text("This node (" + status.nodeId() + ") is already part of a swarm.");
         }
-        Swarm.Admission request =
-                new Swarm.Admission(manager, joinToken, addresses.addresses(), availability.toSpec(), timeout.value());
-        Swarm.Joined joined =
+        SwarmLifecycle.Admission request = new SwarmLifecycle.Admission(
+                manager, joinToken, addresses.addresses(), availability.toSpec(), timeout.value());
+        SwarmLifecycle.Joined joined =
                 timeout.callOrAbort("manager " + manager, "use 'info' to check the node's status", () -> join(request));
         if (joined.pending()) {
             throw SkepException.state(
@@ -95,11 +95,11 @@ public final class SwarmJoin implements ShellCommand {
         return Outcome.text("This node joined a swarm as a " + (joined.manager() ? "manager" : "worker") + ".");
     }
 
-    private Swarm.Joined join(Swarm.Admission joinRequest) throws InterruptedException {
+    private SwarmLifecycle.Joined join(SwarmLifecycle.Admission joinRequest) throws InterruptedException {
         try {
             return swarm.join(joinRequest);
         } catch (InterruptedException e) {
-            if (swarm.membership().state() == Swarm.State.INACTIVE) {
+            if (swarm.membership().state() == SwarmLifecycle.State.INACTIVE) {
                 throw e;
             }
             throw new StillRunning(

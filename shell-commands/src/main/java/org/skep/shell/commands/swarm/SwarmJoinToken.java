@@ -12,7 +12,7 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Clusters;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.shell.commands.node.NodeRoleArgument;
@@ -39,10 +39,10 @@ public final class SwarmJoinToken implements ShellCommand {
     private boolean rotate;
 
     private final Control control;
-    private final Swarm swarm;
+    private final SwarmLifecycle swarm;
 
     @Activate
-    public SwarmJoinToken(@Reference Control control, @Reference Swarm swarm) {
+    public SwarmJoinToken(@Reference Control control, @Reference SwarmLifecycle swarm) {
         this.control = control;
         this.swarm = swarm;
     }

@@ -8,7 +8,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
@@ -27,10 +27,10 @@ public final class SwarmLeave implements ShellCommand {
                     "Leave even if this node is a manager; if it is the last manager, the swarm's state is deleted")
     private boolean force;
 
-    private final Swarm swarm;
+    private final SwarmLifecycle swarm;
 
     @Activate
-    public SwarmLeave(@Reference Swarm swarm) {
+    public SwarmLeave(@Reference SwarmLifecycle swarm) {
         this.swarm = swarm;
     }
 

@@ -13,7 +13,7 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.stack.StackChange;
@@ -68,11 +68,11 @@ public final class SwarmRestore implements ShellCommand, Validatable {
     private TargetRestoreOptions target = new TargetRestoreOptions();
 
     private final Features features;
-    private final Swarm swarm;
+    private final SwarmLifecycle swarm;
     private final Control control;
 
     @Activate
-    public SwarmRestore(@Reference Swarm swarm, @Reference Control control, @Reference Features features) {
+    public SwarmRestore(@Reference SwarmLifecycle swarm, @Reference Control control, @Reference Features features) {
         this.features = features;
         this.swarm = swarm;
         this.control = control;
@@ -94,7 +94,7 @@ public final class SwarmRestore implements ShellCommand, Validatable {
             return restoreFromTarget(session);
         }
         Backup backup = SwarmBackup.read(session, file, passphrase);
-        return swarm.membership().state() == Swarm.State.INACTIVE
+        return swarm.membership().state() == SwarmLifecycle.State.INACTIVE
                 ? restoreAsNewManager(backup, session)
                 : restoreObjects(backup, session);
     }

@@ -16,7 +16,7 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.node.Endpoint;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Node;
@@ -37,20 +37,22 @@ public final class SwarmStatus implements ShellCommand {
     @Mixin
     private FormatOption format = new FormatOption();
 
-    private final Swarm swarm;
+    private final SwarmLifecycle swarm;
     private final Control control;
 
     @Activate
-    public SwarmStatus(@Reference Swarm swarm, @Reference Control control) {
+    public SwarmStatus(@Reference SwarmLifecycle swarm, @Reference Control control) {
         this.swarm = swarm;
         this.control = control;
     }
 
     @Override
     public Outcome run(Session session) {
-        Swarm.Status status = swarm.status();
+        SwarmLifecycle.Status status = swarm.status();
         // A manager can report the Raft status even without a leader, so only the states LOCKED and ERROR are excluded.
-        if (status.manager() && status.state() != Swarm.State.LOCKED && status.state() != Swarm.State.ERROR) {
+        if (status.manager()
+                && status.state() != SwarmLifecycle.State.LOCKED
+                && status.state() != SwarmLifecycle.State.ERROR) {
             Managers managersStatus = control.clusters().managers();
             ManagerStatusReport report = new ManagerStatusReport(
                     status, managersStatus, managersStatus.getLeader().isEmpty() ? List.of() : nodesChangingRole());
@@ -90,7 +92,7 @@ public final class SwarmStatus implements ShellCommand {
         }
     }
 
-    private static Map<String, Object> tree(Swarm.Status status) {
+    private static Map<String, Object> tree(SwarmLifecycle.Status status) {
         Map<String, Object> tree = new LinkedHashMap<>();
         tree.put("LocalNodeState", status.state().name().toLowerCase(Locale.ROOT));
         tree.put("ClusterID", status.clusterId());
@@ -102,7 +104,7 @@ public final class SwarmStatus implements ShellCommand {
         return tree;
     }
 
-    private static String advice(Swarm.Status status) {
+    private static String advice(SwarmLifecycle.Status status) {
         return switch (status.state()) {
             case INACTIVE -> "run 'swarm init' to create a swarm, or 'swarm join' to join one";
             case LOCKED -> "unlock this manager with 'swarm unlock'";

@@ -7,18 +7,18 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.command.StatusSource;
 import org.skep.control.Control;
 import org.skep.control.ManagerSummary;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.protocol.control.Managers;
 
 /** Describes this node and the managers for the shell's banner and status line. */
 @Component
 public final class SwarmStatusSource implements StatusSource {
 
-    private final Swarm swarm;
+    private final SwarmLifecycle swarm;
     private final Control control;
 
     @Activate
-    public SwarmStatusSource(@Reference Swarm swarm, @Reference Control control) {
+    public SwarmStatusSource(@Reference SwarmLifecycle swarm, @Reference Control control) {
         this.swarm = swarm;
         this.control = control;
     }
@@ -30,12 +30,14 @@ public final class SwarmStatusSource implements StatusSource {
 
     @Override
     public List<String> banner() {
-        Swarm.Status status = swarm.membership();
+        SwarmLifecycle.Status status = swarm.membership();
         String node = "Skep on " + status.hostname();
-        if (status.state() == Swarm.State.INACTIVE) {
+        if (status.state() == SwarmLifecycle.State.INACTIVE) {
             return List.of(node + ", which is not in a swarm. Run \"swarm init\" or \"swarm join\".");
         }
-        if (status.state() == Swarm.State.LOCKED || status.state() == Swarm.State.ERROR || !status.manager()) {
+        if (status.state() == SwarmLifecycle.State.LOCKED
+                || status.state() == SwarmLifecycle.State.ERROR
+                || !status.manager()) {
             return List.of(node + ".");
         }
         return List.of(
@@ -47,7 +49,7 @@ public final class SwarmStatusSource implements StatusSource {
 
     @Override
     public List<String> warnings() {
-        Swarm.Status status = swarm.membership();
+        SwarmLifecycle.Status status = swarm.membership();
         return switch (status.state()) {
             case INACTIVE -> List.of();
             case LOCKED -> List.of("this manager is locked: run \"swarm unlock\"");
@@ -57,8 +59,8 @@ public final class SwarmStatusSource implements StatusSource {
         };
     }
 
-    private static String worker(Swarm.Status status) {
-        return status.state() == Swarm.State.PENDING
+    private static String worker(SwarmLifecycle.Status status) {
+        return status.state() == SwarmLifecycle.State.PENDING
                 ? "this node is not connected to a manager"
                 : "this node is a worker; most commands require a manager"
                         + status.managers().stream()

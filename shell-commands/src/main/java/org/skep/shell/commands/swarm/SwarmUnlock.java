@@ -13,7 +13,7 @@ import org.skep.api.command.Secret;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
@@ -33,11 +33,11 @@ public final class SwarmUnlock implements ShellCommand, Validatable {
     @Parameters(arity = "0..*", hidden = true, description = "Not accepted; enter the key at the prompt")
     private List<String> keys = List.of();
 
-    private final Swarm swarm;
+    private final SwarmLifecycle swarm;
     private CommandSpec command;
 
     @Activate
-    public SwarmUnlock(@Reference Swarm swarm) {
+    public SwarmUnlock(@Reference SwarmLifecycle swarm) {
         this.swarm = swarm;
     }
 
@@ -57,11 +57,11 @@ public final class SwarmUnlock implements ShellCommand, Validatable {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        Swarm.State state = swarm.membership().state();
-        if (state == Swarm.State.INACTIVE) {
+        SwarmLifecycle.State state = swarm.membership().state();
+        if (state == SwarmLifecycle.State.INACTIVE) {
             throw SkepException.state(ErrorCodes.NOT_IN_SWARM, "this node is not part of a swarm", "");
         }
-        if (state != Swarm.State.LOCKED) {
+        if (state != SwarmLifecycle.State.LOCKED) {
             throw SkepException.state(ErrorCodes.NOT_LOCKED, "this node is not locked", "");
         }
         swarm.unlock(session.secret("Enter unlock key: "));

@@ -15,7 +15,7 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.docker.json.TaskTree;
 import org.skep.shell.commands.FormatOption;
-import org.skep.shell.commands.completion.TaskNames;
+import org.skep.shell.commands.completion.TaskCandidates;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -32,7 +32,7 @@ public final class TaskInspect implements ShellCommand {
             arity = "1..*",
             paramLabel = "TASK",
             description = "Task IDs or full names",
-            completionCandidates = TaskNames.class)
+            completionCandidates = TaskCandidates.class)
     private List<String> tasks;
 
     @Mixin

@@ -12,7 +12,7 @@ import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.node.ApiCertificates;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.UserRules;
 import org.skep.protocol.access.SwarmUser;
 import org.skep.protocol.access.UserChange;
@@ -34,7 +34,7 @@ public final class UserManagement {
     private final NodeUsers allUsers;
     private final ApiCertificates certificates;
     private final Control control;
-    private final Swarm swarm;
+    private final SwarmLifecycle swarm;
 
     @Activate
     public UserManagement(
@@ -42,7 +42,7 @@ public final class UserManagement {
             @Reference NodeUsers allUsers,
             @Reference ApiCertificates certificates,
             @Reference Control control,
-            @Reference Swarm swarm) {
+            @Reference SwarmLifecycle swarm) {
         this.localUsers = localUsers;
         this.allUsers = allUsers;
         this.certificates = certificates;
@@ -56,7 +56,7 @@ public final class UserManagement {
         if (!named(name).isEmpty()) {
             throw UserRules.exists(name);
         }
-        if (localOnly || swarm.membership().state() == Swarm.State.INACTIVE) {
+        if (localOnly || swarm.membership().state() == SwarmLifecycle.State.INACTIVE) {
             if (!stacks.isEmpty()) {
                 throw localUserHasNoStacks(name);
             }

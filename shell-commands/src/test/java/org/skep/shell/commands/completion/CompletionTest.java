@@ -35,7 +35,7 @@ class CompletionTest {
         assertThat(new NodeNames(control))
                 .as("a host name that two nodes share is replaced with their IDs")
                 .containsExactly(Fakes.NODE, "node2aaaaaaaaaaaaaaaaaaaa", "self");
-        assertThat(new TaskNames(control)).containsExactly("web.1.task1x1aaaaaaaaaaaaaaaaaa");
+        assertThat(new TaskCandidates(control)).containsExactly("web.1.task1x1aaaaaaaaaaaaaaaaaa");
         assertThat(new LogSources(control)).contains("web", "task1x1aaaaaaaaaaaaaaaaaa");
     }
 

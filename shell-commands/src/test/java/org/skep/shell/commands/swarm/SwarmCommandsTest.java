@@ -16,7 +16,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.StillRunning;
 import org.skep.api.node.Endpoint;
 import org.skep.control.Clusters;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
@@ -61,8 +61,8 @@ class SwarmCommandsTest {
                 To add a manager to this swarm, run 'swarm join-token manager' and follow the instructions.
                 """.formatted(Fakes.NODE));
         assertThat(swarm.creation)
-                .isEqualTo(new Swarm.Creation(
-                        Swarm.Addresses.CHOSEN,
+                .isEqualTo(new SwarmLifecycle.Creation(
+                        SwarmLifecycle.Addresses.CHOSEN,
                         NodeSpec.Availability.ACTIVE,
                         ClusterSpec.getDefaultInstance(),
                         List.of(),
@@ -92,8 +92,9 @@ class SwarmCommandsTest {
         spec.getRaftBuilder().setSnapshotInterval(99);
         spec.getOrchestrationBuilder().setTaskHistoryRetentionLimit(3);
         assertThat(swarm.creation)
-                .isEqualTo(new Swarm.Creation(
-                        new Swarm.Addresses(Optional.of("eth0:2400"), Optional.of("0.0.0.0:2400"), Optional.of("eth1")),
+                .isEqualTo(new SwarmLifecycle.Creation(
+                        new SwarmLifecycle.Addresses(
+                                Optional.of("eth0:2400"), Optional.of("0.0.0.0:2400"), Optional.of("eth1")),
                         NodeSpec.Availability.DRAIN,
                         spec.build(),
                         List.of("10.10.0.0/16", "10.11.0.0/16", "10.12.0.0/16"),
@@ -157,10 +158,10 @@ class SwarmCommandsTest {
                         CommandRunner.run(new SwarmJoin(swarm), session, "--token", "SWMTKN-1-a-b", "10.0.0.1:2400")))
                 .isEqualTo("This node joined a swarm as a manager.");
         assertThat(swarm.admission)
-                .isEqualTo(new Swarm.Admission(
+                .isEqualTo(new SwarmLifecycle.Admission(
                         new Endpoint("10.0.0.1", 2400),
                         "SWMTKN-1-a-b",
-                        Swarm.Addresses.CHOSEN,
+                        SwarmLifecycle.Addresses.CHOSEN,
                         NodeSpec.Availability.ACTIVE));
         assertThat(CommandRunner.print(CommandRunner.run(new SwarmJoin(swarm.worker()), session, "--token=x", "host1")))
                 .isEqualTo("This node joined a swarm as a worker.");
@@ -324,7 +325,7 @@ class SwarmCommandsTest {
                 .hasMessage("this node is a manager");
         assertThat(CommandRunner.print(CommandRunner.run(new SwarmLeave(swarm), session, "-f")))
                 .isEqualTo("Node left the swarm.");
-        assertThat(swarm.status().state()).isEqualTo(Swarm.State.INACTIVE);
+        assertThat(swarm.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
     }
 
     @Test

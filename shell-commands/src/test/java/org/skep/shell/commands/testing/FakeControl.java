@@ -20,9 +20,9 @@ import org.skep.control.HostAccessGuard;
 import org.skep.control.Images;
 import org.skep.control.Logs;
 import org.skep.control.Nodes;
-import org.skep.control.Plugins;
 import org.skep.control.Registries;
 import org.skep.control.ServiceChanges;
+import org.skep.control.SwarmPlugins;
 import org.skep.control.TaskAccess;
 import org.skep.control.Upgrades;
 import org.skep.control.server.cluster.PluginValidator;
@@ -321,8 +321,8 @@ public final class FakeControl extends StubControl {
     }
 
     @Override
-    public Plugins plugins() {
-        return new Plugins(leader(), PluginValidator::check, FakePlugins::replicate, () -> false);
+    public SwarmPlugins plugins() {
+        return new SwarmPlugins(leader(), PluginValidator::check, FakePlugins::replicate, () -> false);
     }
 
     @Override

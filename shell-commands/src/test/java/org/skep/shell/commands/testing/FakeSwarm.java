@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.api.node.Endpoint;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.store.backup.Backup;
 
 /** A fake swarm membership. By default, the node is the first manager. */
-public final class FakeSwarm implements Swarm {
+public final class FakeSwarm implements SwarmLifecycle {
 
     public Creation creation;
     public Admission admission;

@@ -82,7 +82,7 @@ public final class HttpSender {
 
     private Delivery send(String method, SecretValue url, Map<String, String> headers, String body)
             throws InterruptedException {
-        try (HttpCall call = new HttpCall(method, parseUrl(url), headers, body, timeout)) {
+        try (NotifierRequest call = new NotifierRequest(method, parseUrl(url), headers, body, timeout)) {
             return await(call);
         } catch (IOException e) {
             return new Delivery.Failed(describe(e), Duration.ZERO);
@@ -90,8 +90,8 @@ public final class HttpSender {
     }
 
     /** Runs the call on its own thread, so that one timeout covers the name lookup, the handshake and the response. */
-    private Delivery await(HttpCall call) throws InterruptedException {
-        FutureTask<HttpCall.Response> task = new FutureTask<>(call);
+    private Delivery await(NotifierRequest call) throws InterruptedException {
+        FutureTask<NotifierRequest.Response> task = new FutureTask<>(call);
         Threads.start("skep-alerts-http", task);
         try {
             return result(task.get(timeout.toNanos(), TimeUnit.NANOSECONDS));
@@ -103,7 +103,7 @@ public final class HttpSender {
         }
     }
 
-    private static Delivery result(HttpCall.Response response) {
+    private static Delivery result(NotifierRequest.Response response) {
         int status = response.status();
         if (status / 100 == 2) {
             return new Delivery.Sent();

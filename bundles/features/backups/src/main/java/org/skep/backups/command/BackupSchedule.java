@@ -15,7 +15,7 @@ import org.skep.api.command.Validatable;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.backups.coverage.LossReport;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -90,7 +90,7 @@ public final class BackupSchedule implements ShellCommand, Validatable {
                     .save(control, volume.get(), Optional.of(schedule), timezone);
             return Outcome.text(Names.of(volume.get()));
         }
-        Job job = selection.job(swarm, session);
+        BackupJob job = selection.job(swarm, session);
         JobSchedule stored = new JobSchedule(swarm, store, job);
         stored.check();
         swarm.update(tx -> stored.set(tx, schedule, timezone, retention));

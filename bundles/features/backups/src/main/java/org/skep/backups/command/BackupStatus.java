@@ -13,7 +13,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.backups.coverage.LossReport;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.shell.commands.FormatOption;
@@ -57,17 +57,17 @@ public final class BackupStatus implements ShellCommand {
                 "HeldBackups", List.copyOf(report.findings().heldBackups())));
     }
 
-    private static Map<String, Object> tree(LossReport report, Job job) {
+    private static Map<String, Object> tree(LossReport report, BackupJob job) {
         Map<String, Object> tree =
                 new TreeMap<>(Map.of("Kind", job.verb(), "Target", job.target(), "Status", report.nextRun(job)));
         report.plugin()
-                .get(Job.SETTINGS, job.key())
+                .get(BackupJob.SETTINGS, job.key())
                 .ifPresent(settings -> tree.putAll(Map.of(
                         "Schedule", settings.schedule(),
                         "Timezone", settings.timezone().isEmpty() ? "UTC" : settings.timezone(),
                         "NextDue", settings.nextDue().toString())));
         report.plugin()
-                .get(Job.RESULT, job.key())
+                .get(BackupJob.RESULT, job.key())
                 .ifPresent(result -> tree.put(
                         "LastRun",
                         new TreeMap<>(Map.of(

@@ -27,7 +27,7 @@ import org.skep.backups.repository.BackupContent;
 import org.skep.backups.repository.Scratch;
 import org.skep.backups.repository.Target;
 import org.skep.backups.restore.PendingVolume;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.SavedVolume;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -127,7 +127,7 @@ public final class BackupTargetForget implements ShellCommand, Validatable {
         SwarmView view = swarm.view();
         if (view.restoreMode() != RestoreMode.NONE
                 || !PendingVolume.all(store.localView()).isEmpty()
-                || view.resources(Job.RUN).stream()
+                || view.resources(BackupJob.RUN).stream()
                         .anyMatch(run -> run.value().job().target().equals(name))) {
             throw SkepException.state(
                     ErrorCodes.IN_USE,

@@ -10,7 +10,7 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.Swarm;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.control.server.ManagerStore;
@@ -55,7 +55,7 @@ public final class BackupTargetVerify implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        return new JobRequest(swarm, store, queries, new Job(Job.Kind.VERIFY, target), options)
+        return new JobRequest(swarm, store, queries, new BackupJob(BackupJob.Kind.VERIFY, target), options)
                 .run(new RetentionOptions(), session);
     }
 }

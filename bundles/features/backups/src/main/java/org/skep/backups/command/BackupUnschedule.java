@@ -14,7 +14,7 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -59,8 +59,8 @@ public final class BackupUnschedule implements ShellCommand {
         Optional<Volume> volume = selection.volume(control);
         if (volume.isEmpty() && selection.target().isEmpty() && ifExists.isSet()) {
             SwarmView view = swarm.view();
-            if (view.resources(Job.SETTINGS).isEmpty()
-                    && view.resources(Job.RESULT).isEmpty()) {
+            if (view.resources(BackupJob.SETTINGS).isEmpty()
+                    && view.resources(BackupJob.RESULT).isEmpty()) {
                 return Outcome.done();
             }
         }

@@ -14,7 +14,7 @@ import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.backups.coverage.DataInventory;
 import org.skep.backups.coverage.LossReport;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.Retention;
 import org.skep.control.server.ManagerStore;
 import org.skep.shell.commands.feature.RetentionOptions;
@@ -22,7 +22,7 @@ import org.skep.shell.commands.feature.ScheduleOptions;
 import org.skep.shell.commands.progress.WaitLoop;
 
 /** Queues a run of a job and waits for its result. The earlier flags can also change the schedule. */
-record JobRequest(Swarm swarm, ManagerStore store, NodeQueries queries, Job job, ScheduleOptions options) {
+record JobRequest(Swarm swarm, ManagerStore store, NodeQueries queries, BackupJob job, ScheduleOptions options) {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
@@ -42,7 +42,7 @@ record JobRequest(Swarm swarm, ManagerStore store, NodeQueries queries, Job job,
     }
 
     private String queue(SwarmTransaction tx, JobSchedule schedule, RetentionOptions retention) {
-        if (!tx.get(Job.RUN, job.key()).stream().allMatch(Job.Run::isReplaceable)) {
+        if (!tx.get(BackupJob.RUN, job.key()).stream().allMatch(BackupJob.Run::isReplaceable)) {
             throw SkepException.state(
                     ErrorCodes.IN_USE,
                     "a " + job + " is in progress",
@@ -53,8 +53,8 @@ record JobRequest(Swarm swarm, ManagerStore store, NodeQueries queries, Job job,
         options.schedule().ifPresent(cron -> schedule.set(tx, cron, options.timezone(), retention));
         Retention keep = schedule.retentionOfRun(tx, retention);
         // The stored rules could delete the day's last good backup when a user saves damaged data.
-        Job.Run run = Job.Run.queued(job, retention.isSet() ? keep : Retention.KEEP_ALL, swarm.now());
-        tx.put(Job.RUN, job.key(), run);
+        BackupJob.Run run = BackupJob.Run.queued(job, retention.isSet() ? keep : Retention.KEEP_ALL, swarm.now());
+        tx.put(BackupJob.RUN, job.key(), run);
         return run.id();
     }
 
@@ -64,20 +64,20 @@ record JobRequest(Swarm swarm, ManagerStore store, NodeQueries queries, Job job,
         ProgressLines progress = new ProgressLines(session);
         options.timeout()
                 .await("the " + job, "backup status", () -> WaitLoop.every(POLL_INTERVAL, () -> swarm.localView()
-                                .get(Job.RUN, job.key())
+                                .get(BackupJob.RUN, job.key())
                                 .filter(run -> run.id().equals(id)))
                         .progress(run -> run.ifPresent(active -> progress.show("", active.step())))
                         .detachedMessage("The " + job + " continues. \"backup status\" shows the result.")
                         .until(Optional::isEmpty));
-        Job.Result result = swarm.localView()
-                .get(Job.RESULT, job.key())
+        BackupJob.Result result = swarm.localView()
+                .get(BackupJob.RESULT, job.key())
                 .filter(last -> last.runId().equals(id))
                 .orElseThrow(() -> SkepException.state(
                         ErrorCodes.OUTCOME_UNKNOWN,
                         "the next " + job + " has replaced this run",
                         "run \"backup status\""));
         result.warnings().forEach(warning -> progress.show("WARNING! ", warning));
-        if (job.kind() == Job.Kind.BACKUP) {
+        if (job.kind() == BackupJob.Kind.BACKUP) {
             Stream.concat(
                             new DataInventory(store.localView()).uncovered().stream(),
                             new DataInventory(store.localView()).imageVolumes(queries).stream())

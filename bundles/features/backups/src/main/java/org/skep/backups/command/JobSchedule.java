@@ -9,7 +9,7 @@ import org.skep.api.swarm.RestoreOptOut;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.api.swarm.SwarmView;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.Retention;
 import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerStore;
@@ -21,7 +21,7 @@ import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.shell.commands.feature.RetentionOptions;
 
 /** The schedule and the retention of a job. */
-record JobSchedule(Swarm swarm, ManagerStore store, Job job) {
+record JobSchedule(Swarm swarm, ManagerStore store, BackupJob job) {
 
     private static final String DEFAULT_VERIFY_SCHEDULE = "0 5 * * 0";
 
@@ -30,7 +30,7 @@ record JobSchedule(Swarm swarm, ManagerStore store, Job job) {
         RestoreMode mode = swarm.view().restoreMode();
         new FeatureLevelCheck(store.localView()).require(FeatureLevel.SWARM_BACKUPS, "backups of the whole swarm");
         new BackupTargets(store.localView()).secret(job.target());
-        if (mode != RestoreMode.NONE && job.kind() == Job.Kind.BACKUP) {
+        if (mode != RestoreMode.NONE && job.kind() == BackupJob.Kind.BACKUP) {
             throw SkepException.state(
                     "RESTORE_MODE",
                     "cannot back up the swarm: "
@@ -45,25 +45,26 @@ record JobSchedule(Swarm swarm, ManagerStore store, Job job) {
     void set(SwarmTransaction tx, String schedule, Optional<String> timezone, RetentionOptions retention) {
         // A restore from a file must not bring back a removed schedule.
         RestoreOptOut.store(tx);
-        Optional<Job.Settings> stored = tx.get(Job.SETTINGS, job.key());
-        String zone = timezone.or(() -> stored.map(Job.Settings::timezone)).orElse("");
+        Optional<BackupJob.Settings> stored = tx.get(BackupJob.SETTINGS, job.key());
+        String zone =
+                timezone.or(() -> stored.map(BackupJob.Settings::timezone)).orElse("");
         Retention keep = Retention.of(requested(tx, retention).getKeep());
         // An unchanged schedule keeps its due time, so that a run that is due is not skipped.
-        if (stored.filter(old -> old.equals(new Job.Settings(job, schedule, zone, keep, old.nextDue())))
+        if (stored.filter(old -> old.equals(new BackupJob.Settings(job, schedule, zone, keep, old.nextDue())))
                 .isEmpty()) {
             put(tx, job, schedule, zone, keep);
         }
-        Job verify = new Job(Job.Kind.VERIFY, job.target());
-        if (stored.isEmpty() && tx.get(Job.SETTINGS, verify.key()).isEmpty()) {
+        BackupJob verify = new BackupJob(BackupJob.Kind.VERIFY, job.target());
+        if (stored.isEmpty() && tx.get(BackupJob.SETTINGS, verify.key()).isEmpty()) {
             put(tx, verify, DEFAULT_VERIFY_SCHEDULE, zone, Retention.KEEP_ALL);
         }
     }
 
-    private void put(SwarmTransaction tx, Job scheduled, String schedule, String timezone, Retention keep) {
+    private void put(SwarmTransaction tx, BackupJob scheduled, String schedule, String timezone, Retention keep) {
         tx.put(
-                Job.SETTINGS,
+                BackupJob.SETTINGS,
                 scheduled.key(),
-                new Job.Settings(scheduled, schedule, timezone, keep, swarm.now()).dueAfter(swarm.now()));
+                new BackupJob.Settings(scheduled, schedule, timezone, keep, swarm.now()).dueAfter(swarm.now()));
     }
 
     /** Returns the retention of a single run, whose flags can only keep more backups than the stored rules. */
@@ -80,16 +81,16 @@ record JobSchedule(Swarm swarm, ManagerStore store, Job job) {
     }
 
     private VolumeBackupPolicy stored(SwarmView view) {
-        return view.get(Job.SETTINGS, job.key())
-                .map(Job.Settings::policy)
+        return view.get(BackupJob.SETTINGS, job.key())
+                .map(BackupJob.Settings::policy)
                 .orElse(VolumeBackupPolicy.getDefaultInstance());
     }
 
     /** Also deletes the last result, so that the alert of a target that is no longer used ends. */
     Outcome remove(boolean ignoreMissing) throws InterruptedException {
         return swarm.compute(tx -> {
-            if (tx.get(Job.SETTINGS, job.key()).isEmpty()
-                    && tx.get(Job.RESULT, job.key()).isEmpty()) {
+            if (tx.get(BackupJob.SETTINGS, job.key()).isEmpty()
+                    && tx.get(BackupJob.RESULT, job.key()).isEmpty()) {
                 if (ignoreMissing) {
                     return Outcome.done();
                 }
@@ -98,8 +99,8 @@ record JobSchedule(Swarm swarm, ManagerStore store, Job job) {
                         "the " + job + " has no schedule",
                         "\"backup status\" shows the schedules");
             }
-            tx.delete(Job.SETTINGS, job.key());
-            tx.delete(Job.RESULT, job.key());
+            tx.delete(BackupJob.SETTINGS, job.key());
+            tx.delete(BackupJob.RESULT, job.key());
             return Outcome.text(job.target());
         });
     }

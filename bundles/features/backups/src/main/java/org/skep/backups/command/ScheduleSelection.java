@@ -8,7 +8,7 @@ import org.skep.api.command.Session;
 import org.skep.api.command.Validatable;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.SavedState;
 import org.skep.control.Control;
 import org.skep.control.access.Permission;
@@ -50,7 +50,7 @@ public final class ScheduleSelection implements Validatable {
     }
 
     /** The commands also admit operators, who may change only the schedules of volumes. */
-    Job job(Swarm swarm, Session session) throws InterruptedException {
+    BackupJob job(Swarm swarm, Session session) throws InterruptedException {
         if (!session.role().includes(Permission.MANAGE_SWARM.role())) {
             throw SkepException.user(
                     ErrorCodes.FORBIDDEN,
@@ -58,7 +58,7 @@ public final class ScheduleSelection implements Validatable {
                     "operators can use --volume");
         }
         SwarmView view = swarm.view();
-        List<String> scheduled = view.resources(Job.SETTINGS).stream()
+        List<String> scheduled = view.resources(BackupJob.SETTINGS).stream()
                 .map(settings -> settings.value().job().target())
                 .distinct()
                 .toList();
@@ -68,7 +68,7 @@ public final class ScheduleSelection implements Validatable {
                         && SavedState.newest(view).isEmpty()
                 ? scheduled.get(0)
                 : SwarmBackupToTarget.targetName(target, view);
-        return new Job(verify ? Job.Kind.VERIFY : Job.Kind.BACKUP, name);
+        return new BackupJob(verify ? BackupJob.Kind.VERIFY : BackupJob.Kind.BACKUP, name);
     }
 
     @Override

@@ -16,7 +16,7 @@ import org.skep.api.swarm.SwarmView;
 import org.skep.backups.coverage.BackupInspector;
 import org.skep.backups.coverage.LossReport;
 import org.skep.backups.node.NodeDisk;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.SavedState;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.volume.BackupTargets;
@@ -71,7 +71,7 @@ public final class SwarmBackupToTarget implements TargetBackups {
         if (options.list()) {
             return list(options.target(), options.listOptions());
         }
-        Job job = new Job(Job.Kind.BACKUP, targetName(options.target(), swarm.view()));
+        BackupJob job = new BackupJob(BackupJob.Kind.BACKUP, targetName(options.target(), swarm.view()));
         return new JobRequest(swarm, store, queries, job, options.schedule()).run(options.retention(), session);
     }
 

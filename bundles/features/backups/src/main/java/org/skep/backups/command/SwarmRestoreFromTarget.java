@@ -46,7 +46,7 @@ public final class SwarmRestoreFromTarget implements TargetRestores {
 
     private static final int MAX_FILE_BYTES = 64 << 10;
 
-    private final org.skep.control.Swarm localNode;
+    private final org.skep.control.SwarmLifecycle localNode;
     private final Swarm swarm;
     private final ManagerStore store;
     private final NodeDisk disk;
@@ -57,7 +57,7 @@ public final class SwarmRestoreFromTarget implements TargetRestores {
 
     @Activate
     public SwarmRestoreFromTarget(
-            @Reference org.skep.control.Swarm localNode,
+            @Reference org.skep.control.SwarmLifecycle localNode,
             @Reference Swarm swarm,
             @Reference ManagerStore store,
             @Reference NodeDisk disk,
@@ -103,7 +103,7 @@ public final class SwarmRestoreFromTarget implements TargetRestores {
     }
 
     private boolean isInSwarm() {
-        return localNode.membership().state() != org.skep.control.Swarm.State.INACTIVE;
+        return localNode.membership().state() != org.skep.control.SwarmLifecycle.State.INACTIVE;
     }
 
     private StoredBackupTarget access(TargetAccessOptions options, String passwordFile, Session session)

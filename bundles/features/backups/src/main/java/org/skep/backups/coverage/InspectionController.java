@@ -14,7 +14,7 @@ import org.skep.api.swarm.Operations;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.Topic;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.protocol.Volume;
@@ -78,7 +78,7 @@ public final class InspectionController implements Controller {
     /** Returns values that differ after each change to a target or its backups; empty without any target. */
     private Set<Object> changes(SwarmView plugin) {
         Set<Object> changes = new HashSet<>(new BackupTargets(state.get()).list());
-        plugin.resources(Job.RESULT)
+        plugin.resources(BackupJob.RESULT)
                 .forEach(result -> changes.add(result.value().runId()));
         changes.addAll(state.get().volumes().by(FORGET_RUNS).keys());
         return changes;

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.skep.api.monitor.Cell;
 import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.SwarmView;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.SavedState;
 import org.skep.backups.state.SavedVolume;
 import org.skep.control.server.volume.BackupTargets;
@@ -85,10 +85,11 @@ public record LossReport(View state, SwarmView plugin, Findings findings) {
         String target = snapshot.map(SavedVolume::target)
                 .orElse(volume.getBackup().getLastBackup().getBackup().getTarget());
         // A snapshot can be listed although its data is damaged, and later snapshots share that data.
-        Optional<String> failedTest = plugin.get(Job.RESULT, new Job(Job.Kind.VERIFY, target).key()).stream()
-                .flatMap(result -> result.problems().stream())
-                .filter(failure -> problem.isEmpty() && failure.startsWith(name + ": "))
-                .findFirst();
+        Optional<String> failedTest =
+                plugin.get(BackupJob.RESULT, new BackupJob(BackupJob.Kind.VERIFY, target).key()).stream()
+                        .flatMap(result -> result.problems().stream())
+                        .filter(failure -> problem.isEmpty() && failure.startsWith(name + ": "))
+                        .findFirst();
         if (failedTest.isPresent()) {
             return new Line(
                     name,
@@ -126,9 +127,9 @@ public record LossReport(View state, SwarmView plugin, Findings findings) {
 
     /** A failed restore test means that more than the changes may be lost. */
     private boolean hasFailed(String target) {
-        return Stream.of(Job.Kind.values())
-                .flatMap(kind -> plugin.get(Job.RESULT, new Job(kind, target).key()).stream())
-                .anyMatch(Job.Result::failed);
+        return Stream.of(BackupJob.Kind.values())
+                .flatMap(kind -> plugin.get(BackupJob.RESULT, new BackupJob(kind, target).key()).stream())
+                .anyMatch(BackupJob.Result::failed);
     }
 
     private static Line saved(String name, Instant time, String details, boolean doubtful) {
@@ -141,13 +142,14 @@ public record LossReport(View state, SwarmView plugin, Findings findings) {
     }
 
     /** Returns the jobs that have a schedule, a run or a result, and the restore test of the newest backup. */
-    public Set<Job> knownJobs() {
-        Set<Job> jobs = new TreeSet<>(Comparator.comparing(Job::key));
-        plugin.resources(Job.SETTINGS)
+    public Set<BackupJob> knownJobs() {
+        Set<BackupJob> jobs = new TreeSet<>(Comparator.comparing(BackupJob::key));
+        plugin.resources(BackupJob.SETTINGS)
                 .forEach(settings -> jobs.add(settings.value().job()));
-        plugin.resources(Job.RUN).forEach(run -> jobs.add(run.value().job()));
-        plugin.resources(Job.RESULT).forEach(result -> jobs.add(result.value().job()));
-        SavedState.newest(plugin).ifPresent(saved -> jobs.add(new Job(Job.Kind.VERIFY, saved.target())));
+        plugin.resources(BackupJob.RUN).forEach(run -> jobs.add(run.value().job()));
+        plugin.resources(BackupJob.RESULT)
+                .forEach(result -> jobs.add(result.value().job()));
+        SavedState.newest(plugin).ifPresent(saved -> jobs.add(new BackupJob(BackupJob.Kind.VERIFY, saved.target())));
         return jobs;
     }
 
@@ -162,24 +164,24 @@ public record LossReport(View state, SwarmView plugin, Findings findings) {
         return sentences;
     }
 
-    private String lastRun(Job job) {
-        return plugin.get(Job.RESULT, job.key())
+    private String lastRun(BackupJob job) {
+        return plugin.get(BackupJob.RESULT, job.key())
                 .map(result -> result.failed() ? result.failure() : job + " succeeded: " + time(result.finishedAt()))
                 .orElse(job + " has no result yet");
     }
 
-    public String nextRun(Job job) {
+    public String nextRun(BackupJob job) {
         if (plugin.restoreMode() != RestoreMode.NONE) {
             return "Schedules do not run during a restore or a rehearsal";
         }
         if (state.secrets().named(BackupTargets.secretName(job.target())).isEmpty()) {
             return "The target was removed, so no run can succeed";
         }
-        return plugin.get(Job.RUN, job.key())
+        return plugin.get(BackupJob.RUN, job.key())
                 .map(run -> "A run is in progress" + (run.step().isEmpty() ? "" : ": " + run.step()))
-                .or(() -> plugin.get(Job.SETTINGS, job.key())
+                .or(() -> plugin.get(BackupJob.SETTINGS, job.key())
                         .map(settings -> "Next run (" + settings.schedule() + "): " + time(settings.nextDue())
-                                + (job.kind() == Job.Kind.BACKUP ? ". Retention: " + settings.keep() : "")))
+                                + (job.kind() == BackupJob.Kind.BACKUP ? ". Retention: " + settings.keep() : "")))
                 .orElse("No schedule is set");
     }
 

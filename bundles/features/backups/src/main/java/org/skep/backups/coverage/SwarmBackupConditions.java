@@ -18,8 +18,8 @@ import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.text.FailureText;
+import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.ExistingData;
-import org.skep.backups.state.Job;
 import org.skep.backups.state.Restore;
 import org.skep.control.server.ManagerStore;
 import org.skep.protocol.Names;
@@ -69,9 +69,9 @@ public final class SwarmBackupConditions implements ConditionSource {
     public List<Condition> conditions() {
         SwarmView view = swarm.localView();
         List<Condition> conditions = new ArrayList<>();
-        view.resources(Job.RESULT).stream()
+        view.resources(BackupJob.RESULT).stream()
                 .map(Resource::value)
-                .filter(Job.Result::failed)
+                .filter(BackupJob.Result::failed)
                 .forEach(result -> conditions.add(of(
                         result.job(),
                         "failed",
@@ -86,9 +86,9 @@ public final class SwarmBackupConditions implements ConditionSource {
                         OVERDUE_DELAY));
             }
         });
-        view.resources(Job.RUN).stream()
+        view.resources(BackupJob.RUN).stream()
                 .map(Resource::value)
-                .filter(Job.Run::isReplaceable)
+                .filter(BackupJob.Run::isReplaceable)
                 .forEach(run -> conditions.add(of(
                         run.job(),
                         "stalled",
@@ -117,14 +117,14 @@ public final class SwarmBackupConditions implements ConditionSource {
         return conditions;
     }
 
-    private static Map<Job, Instant> dueTimes(SwarmView view) {
-        Map<Job, Instant> due = new HashMap<>();
+    private static Map<BackupJob, Instant> dueTimes(SwarmView view) {
+        Map<BackupJob, Instant> due = new HashMap<>();
         if (Restore.allowsSchedules(view)) {
-            view.resources(Job.SETTINGS)
+            view.resources(BackupJob.SETTINGS)
                     .forEach(settings ->
                             due.put(settings.value().job(), settings.value().nextDue()));
         }
-        view.resources(Job.RUN)
+        view.resources(BackupJob.RUN)
                 .forEach(run -> due.put(run.value().job(), run.value().queuedAt()));
         return due;
     }
@@ -142,9 +142,9 @@ public final class SwarmBackupConditions implements ConditionSource {
                         + Names.of(volume) + " --use-node " + node + "\"");
     }
 
-    private static Condition of(Job job, String state, String summary, Duration delay) {
+    private static Condition of(BackupJob job, String state, String summary, Duration delay) {
         return warning(
-                (job.kind() == Job.Kind.BACKUP ? "swarm-backup-" : "restore-test-") + state,
+                (job.kind() == BackupJob.Kind.BACKUP ? "swarm-backup-" : "restore-test-") + state,
                 job.target(),
                 "The " + summary,
                 delay);

@@ -24,7 +24,7 @@ import org.skep.api.swarm.Topic;
 import org.skep.backups.node.NodeDisk;
 import org.skep.backups.repository.Scratch;
 import org.skep.backups.repository.Target;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.Restore;
 import org.skep.control.Control;
 import org.skep.control.access.Principal;
@@ -66,11 +66,11 @@ public final class JobController implements Controller {
             @Reference NodeConfig node) {
         this(context -> {
             View state = store.view();
-            Job job = context.run().job();
+            BackupJob job = context.run().job();
             Target target = disk.target(new BackupTargets(state).get(job.target()));
             VolumeRuns volumes = new VolumeRuns(
                     store::localView, control.withDefault(Principal.DAEMON), context, () -> Thread.sleep(POLL_MILLIS));
-            return job.kind() == Job.Kind.VERIFY
+            return job.kind() == BackupJob.Kind.VERIFY
                     ? new RestoreTest(
                                     context,
                                     target.withPassword(
@@ -105,17 +105,18 @@ public final class JobController implements Controller {
 
     @Override
     public Optional<Duration> reconcile(Swarm swarm) throws InterruptedException {
-        List<Resource<Job.Settings>> scheduled =
-                Restore.allowsSchedules(swarm.localView()) ? swarm.localView().resources(Job.SETTINGS) : List.of();
+        List<Resource<BackupJob.Settings>> scheduled = Restore.allowsSchedules(swarm.localView())
+                ? swarm.localView().resources(BackupJob.SETTINGS)
+                : List.of();
         Instant now = swarm.now();
-        for (Resource<Job.Settings> settings : scheduled) {
+        for (Resource<BackupJob.Settings> settings : scheduled) {
             if (!settings.value().nextDue().isAfter(now)) {
                 swarm.update(tx -> queueIfDue(tx, settings.name(), now));
             }
         }
-        swarm.localView().resources(Job.RUN).stream()
+        swarm.localView().resources(BackupJob.RUN).stream()
                 .map(Resource::value)
-                .sorted(Comparator.comparing(Job.Run::queuedAt))
+                .sorted(Comparator.comparing(BackupJob.Run::queuedAt))
                 .forEachOrdered(run -> startIfFree(swarm.localView(), run));
         return scheduled.stream()
                 .map(settings -> Duration.between(now, settings.value().nextDue()))
@@ -126,40 +127,43 @@ public final class JobController implements Controller {
     }
 
     /** A restore test that waits for a stalled volume does not delay a backup. */
-    private void startIfFree(SwarmView view, Job.Run run) {
-        Job job = run.job();
-        boolean backup = job.kind() == Job.Kind.BACKUP;
-        String other = new Job(backup ? Job.Kind.VERIFY : Job.Kind.BACKUP, job.target()).key();
+    private void startIfFree(SwarmView view, BackupJob.Run run) {
+        BackupJob job = run.job();
+        boolean backup = job.kind() == BackupJob.Kind.BACKUP;
+        String other = new BackupJob(backup ? BackupJob.Kind.VERIFY : BackupJob.Kind.BACKUP, job.target()).key();
         if (!operations.running().contains(other)
-                || backup && view.get(Job.RUN, other).filter(Job.Run::waiting).isPresent()) {
+                || backup
+                        && view.get(BackupJob.RUN, other)
+                                .filter(BackupJob.Run::waiting)
+                                .isPresent()) {
             operations.start(job.key(), TIMEOUT, own -> perform(own, run));
         }
     }
 
     /** Queues the run and stores the next due time in one change, so that no leader repeats or loses a run. */
     private static void queueIfDue(SwarmTransaction tx, String key, Instant now) {
-        tx.get(Job.SETTINGS, key)
+        tx.get(BackupJob.SETTINGS, key)
                 .filter(settings -> !settings.nextDue().isAfter(now)
-                        && tx.get(Job.RUN, key).stream().allMatch(Job.Run::isReplaceable))
+                        && tx.get(BackupJob.RUN, key).stream().allMatch(BackupJob.Run::isReplaceable))
                 .ifPresent(settings -> {
-                    tx.put(Job.RUN, key, Job.Run.queued(settings.job(), settings.keep(), now));
-                    tx.put(Job.SETTINGS, key, settings.dueAfter(now));
+                    tx.put(BackupJob.RUN, key, BackupJob.Run.queued(settings.job(), settings.keep(), now));
+                    tx.put(BackupJob.SETTINGS, key, settings.dueAfter(now));
                 });
     }
 
-    private void perform(Swarm swarm, Job.Run run) throws InterruptedException {
-        Job job = run.job();
+    private void perform(Swarm swarm, BackupJob.Run run) throws InterruptedException {
+        BackupJob job = run.job();
         RunContext context = new RunContext(swarm, run);
         // The run may have ended after the controller read it.
         if (!context.isCurrent(swarm.view())) {
             return;
         }
-        Job.Result result = context.result(attempt(context));
+        BackupJob.Result result = context.result(attempt(context));
         swarm.update(tx -> {
             if (context.isCurrent(tx)) {
-                tx.delete(Job.RUN, job.key());
+                tx.delete(BackupJob.RUN, job.key());
             }
-            tx.put(Job.RESULT, job.key(), result);
+            tx.put(BackupJob.RESULT, job.key(), result);
             tx.event(
                     job.verb(),
                     job.target(),

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 
 /** Reports the progress of a run, and collects its problems, so that one failed volume does not end the run. */
 final class RunContext {
@@ -20,11 +20,11 @@ final class RunContext {
     }
 
     private final Swarm swarm;
-    private final Job.Run run;
+    private final BackupJob.Run run;
     private final List<String> problems = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
-    RunContext(Swarm swarm, Job.Run run) {
+    RunContext(Swarm swarm, BackupJob.Run run) {
         this.swarm = swarm;
         this.run = run;
     }
@@ -33,7 +33,7 @@ final class RunContext {
         return swarm;
     }
 
-    Job.Run run() {
+    BackupJob.Run run() {
         return run;
     }
 
@@ -49,11 +49,11 @@ final class RunContext {
         show(run.at(step, true));
     }
 
-    private void show(Job.Run progress) throws InterruptedException {
-        if (!swarm.localView().get(Job.RUN, run.job().key()).equals(Optional.of(progress))) {
+    private void show(BackupJob.Run progress) throws InterruptedException {
+        if (!swarm.localView().get(BackupJob.RUN, run.job().key()).equals(Optional.of(progress))) {
             swarm.update(tx -> {
                 if (isCurrent(tx)) {
-                    tx.put(Job.RUN, run.job().key(), progress);
+                    tx.put(BackupJob.RUN, run.job().key(), progress);
                 }
             });
         }
@@ -61,7 +61,7 @@ final class RunContext {
 
     /** Returns false if the run has ended, or the job's next run has replaced it. */
     boolean isCurrent(SwarmView view) {
-        return view.get(Job.RUN, run.job().key())
+        return view.get(BackupJob.RUN, run.job().key())
                 .filter(stored -> stored.id().equals(run.id()))
                 .isPresent();
     }
@@ -83,8 +83,8 @@ final class RunContext {
         warnings.add(warning);
     }
 
-    Job.Result result(String summary) {
-        return new Job.Result(run.job(), run.id(), swarm.now(), summary, limited(problems), limited(warnings));
+    BackupJob.Result result(String summary) {
+        return new BackupJob.Result(run.job(), run.id(), swarm.now(), summary, limited(problems), limited(warnings));
     }
 
     private static List<String> limited(List<String> messages) {

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.RestoreOptOut;
+import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.DatabaseWarning;
-import org.skep.backups.state.Job;
 import org.skep.backups.state.SavedState;
 import org.skep.backups.state.SavedVolume;
 import org.skep.protocol.DeletionRules;
@@ -66,7 +66,7 @@ public record BackupContent(String id, Backup state) {
     public static boolean isTransient(ObjectChange object) {
         PluginResource resource = object.getPluginResource();
         return resource.getOwner().equals(OWNER)
-                && Stream.of(Job.SETTINGS, DatabaseWarning.TYPE, RestoreOptOut.TYPE)
+                && Stream.of(BackupJob.SETTINGS, DatabaseWarning.TYPE, RestoreOptOut.TYPE)
                         .noneMatch(type -> type.kind().equals(resource.getKind()));
     }
 

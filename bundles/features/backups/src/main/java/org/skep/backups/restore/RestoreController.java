@@ -17,7 +17,7 @@ import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.Topic;
 import org.skep.backups.node.NodeDisk;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.Restore;
 import org.skep.control.Control;
 import org.skep.control.access.Principal;
@@ -173,9 +173,11 @@ public final class RestoreController implements Controller {
                     new Restore(restore.repository(), restore.backup(), restore.minNodes(), true));
             // The missed backups would stop the starting services, and expire backups before a user has checked the
             // data.
-            tx.resources(Job.SETTINGS)
+            tx.resources(BackupJob.SETTINGS)
                     .forEach(settings -> tx.put(
-                            Job.SETTINGS, settings.name(), settings.value().dueAfter(swarm.now())));
+                            BackupJob.SETTINGS,
+                            settings.name(),
+                            settings.value().dueAfter(swarm.now())));
             tx.event("restore", DeletionRules.shortId(restore.backup()), Map.of());
         });
     }

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.skep.api.SkepException;
 import org.skep.backups.repository.BackupContent;
 import org.skep.backups.repository.Target;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.Retention;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.VolumeSpec;
@@ -44,8 +44,8 @@ public record RestoredRetention(BackupContent backup, List<String> lines) {
                 lines.add("  the retention of the newest backup is unknown: " + e.getMessage());
             }
         }
-        backup.resources(Job.SETTINGS).stream()
-                .filter(settings -> settings.job().kind() == Job.Kind.BACKUP)
+        backup.resources(BackupJob.SETTINGS).stream()
+                .filter(settings -> settings.job().kind() == BackupJob.Kind.BACKUP)
                 .forEach(settings -> lines.add(
                         "  " + settings.job() + ": " + settings.schedule() + ", retention: " + settings.keep()));
         return new RestoredRetention(backup, lines);
@@ -53,14 +53,14 @@ public record RestoredRetention(BackupContent backup, List<String> lines) {
 
     static BackupContent keepingRulesOf(BackupContent newest, BackupContent backup) {
         Map<String, ObjectChange> settingsById = new HashMap<>();
-        for (Job.Settings own : backup.resources(Job.SETTINGS)) {
-            newest.resources(Job.SETTINGS).stream()
+        for (BackupJob.Settings own : backup.resources(BackupJob.SETTINGS)) {
+            newest.resources(BackupJob.SETTINGS).stream()
                     .filter(later -> later.job().equals(own.job()))
                     .map(later -> Retention.of(DeletionRules.keepingRetention(later.policy(), own.policy())
                             .getKeep()))
-                    .map(keep -> new Job.Settings(own.job(), own.schedule(), own.timezone(), keep, own.nextDue()))
+                    .map(keep -> new BackupJob.Settings(own.job(), own.schedule(), own.timezone(), keep, own.nextDue()))
                     .map(settings ->
-                            BackupContent.resource(Job.SETTINGS, own.job().key(), settings))
+                            BackupContent.resource(BackupJob.SETTINGS, own.job().key(), settings))
                     .forEach(object ->
                             settingsById.put(object.getPluginResource().getId(), object));
         }

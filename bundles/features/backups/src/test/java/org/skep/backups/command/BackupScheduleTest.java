@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.skep.api.command.Role;
 import org.skep.backups.SimulatedSwarm;
 import org.skep.backups.coverage.LossReport;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.protocol.Volume;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.volume.VolumeBackupPolicy;
@@ -23,8 +23,8 @@ import org.skep.shell.commands.testing.FakeSession;
 
 class BackupScheduleTest {
 
-    private static final Job BACKUP = new Job(Job.Kind.BACKUP, SimulatedSwarm.TARGET);
-    private static final Job VERIFY = new Job(Job.Kind.VERIFY, SimulatedSwarm.TARGET);
+    private static final BackupJob BACKUP = new BackupJob(BackupJob.Kind.BACKUP, SimulatedSwarm.TARGET);
+    private static final BackupJob VERIFY = new BackupJob(BackupJob.Kind.VERIFY, SimulatedSwarm.TARGET);
 
     private final SimulatedSwarm swarm = SimulatedSwarm.create();
     private final FakeControl control = new FakeControl();
@@ -43,17 +43,17 @@ class BackupScheduleTest {
         CommandRunner.run(new BackupUnschedule(swarm.plugin, swarm.manager, control), session, line.split(" "));
     }
 
-    private Optional<Job.Settings> settings(Job job) {
-        return swarm.plugin.localView().get(Job.SETTINGS, job.key());
+    private Optional<BackupJob.Settings> settings(BackupJob job) {
+        return swarm.plugin.localView().get(BackupJob.SETTINGS, job.key());
     }
 
     @Test
     void schedulesWithoutStartingABackupAndRepeatsWithoutAChange() throws InterruptedException {
         schedule("--target offsite --keep-last 3 @hourly");
-        Job.Settings first = settings(BACKUP).orElseThrow();
+        BackupJob.Settings first = settings(BACKUP).orElseThrow();
         assertThat(first.keep().last()).isEqualTo(3);
         assertThat(settings(VERIFY)).isPresent();
-        assertThat(swarm.plugin.localView().resources(Job.RUN)).isEmpty();
+        assertThat(swarm.plugin.localView().resources(BackupJob.RUN)).isEmpty();
 
         swarm.advance(Duration.ofHours(2));
         schedule("--target offsite --keep-last 3 @hourly");

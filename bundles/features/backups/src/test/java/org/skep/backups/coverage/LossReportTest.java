@@ -21,7 +21,7 @@ import org.skep.api.monitor.Cell;
 import org.skep.backups.SimulatedSwarm;
 import org.skep.backups.coverage.LossReport.Line;
 import org.skep.backups.repository.Target;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.Retention;
 import org.skep.backups.state.SavedState;
 import org.skep.control.testing.FakeLeader;
@@ -69,9 +69,11 @@ class LossReportTest {
         swarm.plugin.update(tx -> tx.put(SavedState.TYPE, target, new SavedState(target, "s3:bucket", swarm.now(), 0)));
     }
 
-    private void recordResult(Job job, String... problems) throws InterruptedException {
+    private void recordResult(BackupJob job, String... problems) throws InterruptedException {
         swarm.plugin.update(tx -> tx.put(
-                Job.RESULT, job.key(), new Job.Result(job, "run", swarm.now(), "", List.of(problems), List.of())));
+                BackupJob.RESULT,
+                job.key(),
+                new BackupJob.Result(job, "run", swarm.now(), "", List.of(problems), List.of())));
     }
 
     @Test
@@ -123,9 +125,9 @@ class LossReportTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Job.Kind.class)
-    void flagsAFailedJobUntilTheJobSucceeds(Job.Kind kind) throws InterruptedException {
-        Job job = new Job(kind, SimulatedSwarm.TARGET);
+    @EnumSource(BackupJob.Kind.class)
+    void flagsAFailedJobUntilTheJobSucceeds(BackupJob.Kind kind) throws InterruptedException {
+        BackupJob job = new BackupJob(kind, SimulatedSwarm.TARGET);
         backUp();
         recordResult(job, "a file is missing");
         assertThat(line(STATE).health()).isEqualTo(Cell.State.BAD);
@@ -139,25 +141,27 @@ class LossReportTest {
 
     @Test
     void showsTheNextRestoreTest() throws InterruptedException {
-        Job job = new Job(Job.Kind.VERIFY, SimulatedSwarm.TARGET);
+        BackupJob job = new BackupJob(BackupJob.Kind.VERIFY, SimulatedSwarm.TARGET);
         backUp();
         assertThat(swarm.lossReport().jobs())
                 .containsExactly("The restore test of target offsite has no result yet. No schedule is set.");
 
         Instant due = swarm.now().plusSeconds(60);
-        swarm.plugin.update(
-                tx -> tx.put(Job.SETTINGS, job.key(), new Job.Settings(job, "@daily", "", Retention.KEEP_ALL, due)));
+        swarm.plugin.update(tx -> tx.put(
+                BackupJob.SETTINGS, job.key(), new BackupJob.Settings(job, "@daily", "", Retention.KEEP_ALL, due)));
         assertThat(swarm.lossReport().jobs().get(0)).contains("Next run (@daily): " + due);
 
-        swarm.plugin.update(tx -> tx.put(Job.RUN, job.key(), Job.Run.queued(job, Retention.KEEP_ALL, due)));
+        swarm.plugin.update(tx -> tx.put(BackupJob.RUN, job.key(), BackupJob.Run.queued(job, Retention.KEEP_ALL, due)));
         assertThat(swarm.lossReport().jobs().get(0)).contains("A run is in progress");
     }
 
     @Test
     void targetWithAScheduleIsInUse() throws InterruptedException {
-        Job job = new Job(Job.Kind.BACKUP, SimulatedSwarm.TARGET);
-        swarm.plugin.update(tx ->
-                tx.put(Job.SETTINGS, job.key(), new Job.Settings(job, "@daily", "", Retention.KEEP_ALL, swarm.now())));
+        BackupJob job = new BackupJob(BackupJob.Kind.BACKUP, SimulatedSwarm.TARGET);
+        swarm.plugin.update(tx -> tx.put(
+                BackupJob.SETTINGS,
+                job.key(),
+                new BackupJob.Settings(job, "@daily", "", Retention.KEEP_ALL, swarm.now())));
         BackupTargetOperations targets = new BackupTargetOperations(swarm.manager);
 
         assertThatThrownBy(() -> targets.remove(job.target(), false)).hasMessageContaining("in use by a schedule");
@@ -203,7 +207,7 @@ class LossReportTest {
     void doesNotShowAVolumeAsSavedAfterItsRestoreTestHasFailed() throws InterruptedException {
         backUp();
 
-        recordResult(new Job(Job.Kind.VERIFY, SimulatedSwarm.TARGET), VOLUME + ": a pack is missing");
+        recordResult(new BackupJob(BackupJob.Kind.VERIFY, SimulatedSwarm.TARGET), VOLUME + ": a pack is missing");
 
         assertThat(line(VOLUME))
                 .isEqualTo(

@@ -10,18 +10,18 @@ import org.junit.jupiter.api.Test;
 import org.skep.api.alert.Condition;
 import org.skep.backups.SampleSwarm;
 import org.skep.backups.coverage.SwarmBackupConditions;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.Restore;
 import org.skep.backups.state.Retention;
 import org.skep.testkit.TestSwarm;
 
 class JobControllerTest {
 
-    private static final Job BACKUP = new Job(Job.Kind.BACKUP, "offsite");
+    private static final BackupJob BACKUP = new BackupJob(BackupJob.Kind.BACKUP, "offsite");
     private static final Duration HOUR = Duration.ofHours(1);
 
     private final TestSwarm swarm = new TestSwarm();
-    private final List<Job.Run> runs = new ArrayList<>();
+    private final List<BackupJob.Run> runs = new ArrayList<>();
     private String problem = "";
     private final JobController controller = new JobController(context -> {
         runs.add(context.run());
@@ -36,12 +36,12 @@ class JobControllerTest {
         swarm.close();
     }
 
-    private void schedule(Job job) throws InterruptedException {
+    private void schedule(BackupJob job) throws InterruptedException {
         swarm.swarm()
                 .update(tx -> tx.put(
-                        Job.SETTINGS,
+                        BackupJob.SETTINGS,
                         job.key(),
-                        new Job.Settings(job, "@hourly", "", new Retention(3, 0, 0, 0, 0, 0), swarm.now())
+                        new BackupJob.Settings(job, "@hourly", "", new Retention(3, 0, 0, 0, 0, 0), swarm.now())
                                 .dueAfter(swarm.now())));
     }
 
@@ -76,11 +76,13 @@ class JobControllerTest {
     @Test
     void missedRunsAreOverdueAndRunOnce() throws InterruptedException {
         schedule(BACKUP);
-        schedule(new Job(Job.Kind.VERIFY, "offsite"));
+        schedule(new BackupJob(BackupJob.Kind.VERIFY, "offsite"));
         swarm.advance(HOUR.multipliedBy(8));
         assertThat(alerts()).containsExactlyInAnyOrder("swarm-backup-overdue", "restore-test-overdue");
         swarm.start(controller);
-        assertThat(runs).extracting(run -> run.job().kind()).containsExactly(Job.Kind.BACKUP, Job.Kind.VERIFY);
+        assertThat(runs)
+                .extracting(run -> run.job().kind())
+                .containsExactly(BackupJob.Kind.BACKUP, BackupJob.Kind.VERIFY);
         assertThat(alerts()).isEmpty();
     }
 

@@ -18,7 +18,7 @@ import org.skep.backups.coverage.LossReport;
 import org.skep.backups.repository.BackupContent;
 import org.skep.backups.repository.Scratch;
 import org.skep.backups.repository.Target;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.Retention;
 import org.skep.control.Control;
 import org.skep.control.testing.FakeLeader;
@@ -35,7 +35,7 @@ import org.skep.testkit.FakeNodeQueries;
 
 /** A backup target in memory, to which the real {@link BackupWriter} saves a {@link SimulatedSwarm}. */
 public final class SimulatedTarget extends Target {
-    private static final Job JOB = new Job(Job.Kind.BACKUP, SimulatedSwarm.TARGET);
+    private static final BackupJob JOB = new BackupJob(BackupJob.Kind.BACKUP, SimulatedSwarm.TARGET);
 
     public SimulatedSwarm swarm;
 
@@ -62,8 +62,8 @@ public final class SimulatedTarget extends Target {
 
     /** Runs {@code swarm backup}, and returns the ID of the backup. */
     public String backUp(int keepLast) throws IOException, InterruptedException {
-        RunContext context =
-                new RunContext(swarm.plugin, Job.Run.queued(JOB, new Retention(keepLast, 0, 0, 0, 0, 0), swarm.now()));
+        RunContext context = new RunContext(
+                swarm.plugin, BackupJob.Run.queued(JOB, new Retention(keepLast, 0, 0, 0, 0, 0), swarm.now()));
         VolumeRuns runs = new VolumeRuns(swarm::view, control(), context, () -> {
             swarm.advance(Duration.ofSeconds(1));
             swarm.runVolumeOperations();

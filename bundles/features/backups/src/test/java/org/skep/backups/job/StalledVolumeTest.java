@@ -17,7 +17,7 @@ import org.skep.backups.SimulatedSwarm;
 import org.skep.backups.repository.BackupContent;
 import org.skep.backups.repository.Scratch;
 import org.skep.backups.repository.Target;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.Retention;
 import org.skep.backups.state.SavedVolume;
 import org.skep.control.testing.FakeLeader;
@@ -35,7 +35,7 @@ import org.skep.store.backup.Backup;
 
 /** Backs up a swarm whose first volume hangs in its before command. */
 class StalledVolumeTest {
-    private static final Job JOB = new Job(Job.Kind.BACKUP, SimulatedSwarm.TARGET);
+    private static final BackupJob JOB = new BackupJob(BackupJob.Kind.BACKUP, SimulatedSwarm.TARGET);
 
     @TempDir
     Path stateDir;
@@ -60,7 +60,7 @@ class StalledVolumeTest {
     void savesTheOtherVolumesAndThenAddsTheSlowVolume() throws Exception {
         hanging.add("first");
 
-        Job.Result result = backUp(() -> {
+        BackupJob.Result result = backUp(() -> {
             assertThat(swarm.lossReport().jobs().get(0)).contains("Waiting for volume first");
             hanging.clear();
         });
@@ -86,20 +86,24 @@ class StalledVolumeTest {
         assertThat(swarm.volumes.get("first").getBackup().getRunsList()).hasSize(2);
     }
 
-    private Job.Run queue() throws InterruptedException {
-        Job.Run run = Job.Run.queued(JOB, new Retention(1, 0, 0, 0, 0, 0), swarm.now());
-        swarm.plugin.update(tx -> tx.put(Job.RUN, JOB.key(), run));
+    private BackupJob.Run queue() throws InterruptedException {
+        BackupJob.Run run = BackupJob.Run.queued(JOB, new Retention(1, 0, 0, 0, 0, 0), swarm.now());
+        swarm.plugin.update(tx -> tx.put(BackupJob.RUN, JOB.key(), run));
         return run;
     }
 
-    private Job.Result backUp(VolumeRuns.Pause whileWaiting) throws Exception {
+    private BackupJob.Result backUp(VolumeRuns.Pause whileWaiting) throws Exception {
         RunContext context = new RunContext(swarm.plugin, queue());
         FakeLeader leader = new FakeLeader()
                 .on(
                         ControlGrpc.getBackUpVolumeMethod(),
                         call -> swarm.volumeBackups.backUp(call.getReference(), call.getPolicy()));
         VolumeRuns runs = new VolumeRuns(swarm::view, new StubControl(leader), context, () -> {
-            if (swarm.plugin.localView().get(Job.RUN, JOB.key()).orElseThrow().isReplaceable()) {
+            if (swarm.plugin
+                    .localView()
+                    .get(BackupJob.RUN, JOB.key())
+                    .orElseThrow()
+                    .isReplaceable()) {
                 whileWaiting.run();
             }
             swarm.view().volumes().all().forEach(this::finishRun);

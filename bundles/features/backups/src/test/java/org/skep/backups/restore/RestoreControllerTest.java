@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.SwarmView;
 import org.skep.backups.SimulatedSwarm;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.Restore;
 import org.skep.backups.state.Retention;
 import org.skep.protocol.Annotations;
@@ -169,9 +169,11 @@ class RestoreControllerTest {
 
     @Test
     void completionSkipsTheMissedBackups() throws InterruptedException {
-        Job job = new Job(Job.Kind.BACKUP, SimulatedSwarm.TARGET);
+        BackupJob job = new BackupJob(BackupJob.Kind.BACKUP, SimulatedSwarm.TARGET);
         swarm.plugin.update(tx -> tx.put(
-                Job.SETTINGS, job.key(), new Job.Settings(job, "@daily", "UTC", Retention.KEEP_ALL, swarm.now())));
+                BackupJob.SETTINGS,
+                job.key(),
+                new BackupJob.Settings(job, "@daily", "UTC", Retention.KEEP_ALL, swarm.now())));
         swarm = swarm.rebuild(1, false);
         swarm.settle();
         assertThat(Restore.allowsSchedules(swarm.plugin.localView())).isFalse();
@@ -179,7 +181,8 @@ class RestoreControllerTest {
         swarm.join("host2");
         SwarmView view = swarm.plugin.localView();
         assertThat(Restore.allowsSchedules(view)).isTrue();
-        assertThat(view.get(Job.SETTINGS, job.key()).orElseThrow().nextDue()).isAfter(swarm.now());
+        assertThat(view.get(BackupJob.SETTINGS, job.key()).orElseThrow().nextDue())
+                .isAfter(swarm.now());
     }
 
     @Test

@@ -6,15 +6,16 @@ import org.junit.jupiter.api.Test;
 import org.skep.backups.SampleServices;
 import org.skep.backups.SimulatedSwarm;
 import org.skep.backups.repository.BackupContent;
-import org.skep.backups.state.Job;
+import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.Retention;
 import org.skep.protocol.volume.VolumeBackupRequest;
 
 class RestoredRetentionTest {
     private static BackupContent backUpKeeping(SimulatedSwarm swarm, int last) throws InterruptedException {
-        Job job = new Job(Job.Kind.BACKUP, SimulatedSwarm.TARGET);
-        Job.Settings settings = new Job.Settings(job, "@daily", "", new Retention(last, 0, 0, 0, 0, 0), swarm.now());
-        swarm.plugin.update(tx -> tx.put(Job.SETTINGS, job.key(), settings));
+        BackupJob job = new BackupJob(BackupJob.Kind.BACKUP, SimulatedSwarm.TARGET);
+        BackupJob.Settings settings =
+                new BackupJob.Settings(job, "@daily", "", new Retention(last, 0, 0, 0, 0, 0), swarm.now());
+        swarm.plugin.update(tx -> tx.put(BackupJob.SETTINGS, job.key(), settings));
         swarm.volumeBackups.setPolicy(VolumeBackupRequest.newBuilder()
                 .setReference("rows")
                 .setPolicy(settings.policy().toBuilder().setTarget(job.target()))
@@ -31,7 +32,8 @@ class RestoredRetentionTest {
 
             BackupContent restored = RestoredRetention.keepingRulesOf(backUpKeeping(swarm, 100), earlier);
 
-            assertThat(restored.resources(Job.SETTINGS).get(0).keep().last()).isEqualTo(100);
+            assertThat(restored.resources(BackupJob.SETTINGS).get(0).keep().last())
+                    .isEqualTo(100);
             assertThat(restored.objects()
                             .volumes()
                             .named("rows")

@@ -9,7 +9,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.protocol.file.FileCopiesGrpc;
 import org.skep.protocol.file.FileReference;
 import org.skep.protocol.file.FileTaken;
-import org.skep.rpc.Caller;
+import org.skep.rpc.RpcCaller;
 
 /** The gRPC service through which another manager replicates a file to this manager. */
 @Component(service = BindableService.class)
@@ -26,7 +26,7 @@ public final class FileCopiesService extends FileCopiesGrpc.FileCopiesImplBase {
     public void take(FileReference file, StreamObserver<FileTaken> responses) {
         try {
             // Download the file from the calling manager before responding.
-            files.fetchFrom(file, Caller.current().identity().orElseThrow().nodeId());
+            files.fetchFrom(file, RpcCaller.current().identity().orElseThrow().nodeId());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             responses.onError(Status.CANCELLED.asRuntimeException());

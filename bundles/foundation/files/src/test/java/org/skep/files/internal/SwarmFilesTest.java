@@ -46,9 +46,9 @@ import org.skep.protocol.Node;
 import org.skep.protocol.file.FileReference;
 import org.skep.protocol.file.FileRequest;
 import org.skep.protocol.plugin.SwarmPlugin;
-import org.skep.rpc.Caller;
 import org.skep.rpc.Connections;
 import org.skep.rpc.Download;
+import org.skep.rpc.RpcCaller;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
 
@@ -114,8 +114,8 @@ class SwarmFilesTest {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-            Caller caller =
-                    new Caller(Optional.of(new NodeIdentity(headers.get(NODE), true, "cluster")), "10.0.0.7:1", "", "");
+            RpcCaller caller = new RpcCaller(
+                    Optional.of(new NodeIdentity(headers.get(NODE), true, "cluster")), "10.0.0.7:1", "", "");
             return Contexts.interceptCall(caller.in(Context.current()), call, headers, next);
         }
     }

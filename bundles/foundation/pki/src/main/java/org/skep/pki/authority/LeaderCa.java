@@ -30,7 +30,7 @@ import org.skep.protocol.IssueNodeCertificateResponse;
 import org.skep.protocol.NodeCAGrpc;
 import org.skep.protocol.NodeCertificateStatusRequest;
 import org.skep.protocol.NodeCertificateStatusResponse;
-import org.skep.rpc.Caller;
+import org.skep.rpc.RpcCaller;
 import org.skep.store.Kind;
 import org.skep.store.Store;
 import org.skep.store.loop.Loop;
@@ -67,7 +67,7 @@ public final class LeaderCa extends NodeCAGrpc.NodeCAImplBase implements LocalCa
     @Override
     public void issueNodeCertificate(
             IssueNodeCertificateRequest request, StreamObserver<IssueNodeCertificateResponse> observer) {
-        Caller caller = Caller.current();
+        RpcCaller caller = RpcCaller.current();
         send(recorder.submit(caller.identity(), caller.address(), request), observer);
     }
 

@@ -16,7 +16,7 @@ import org.skep.protocol.GetRootCACertificateRequest;
 import org.skep.protocol.GetRootCACertificateResponse;
 import org.skep.protocol.GetUnlockKeyRequest;
 import org.skep.protocol.GetUnlockKeyResponse;
-import org.skep.rpc.Caller;
+import org.skep.rpc.RpcCaller;
 import org.skep.store.Store;
 
 /** The CA service that every manager provides: the root certificate and the unlock key. */
@@ -45,7 +45,7 @@ public final class ManagerCa extends CAGrpc.CAImplBase {
     @Override
     public void getUnlockKey(GetUnlockKeyRequest request, StreamObserver<GetUnlockKeyResponse> observer) {
         Cluster cluster = UnlockKeyResponses.cluster(store.view());
-        NodeIdentity caller = Caller.current().identity().orElse(null);
+        NodeIdentity caller = RpcCaller.current().identity().orElse(null);
         if (caller == null
                 || !caller.manager()
                 || !caller.clusterId().equals(cluster.getId())

@@ -60,8 +60,8 @@ import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.RootCA;
-import org.skep.rpc.Caller;
 import org.skep.rpc.RemoteErrors;
+import org.skep.rpc.RpcCaller;
 import org.skep.rpc.client.CertificateChannels;
 import org.skep.rpc.transport.RpcThreads;
 import org.skep.rpc.transport.TlsContexts;
@@ -144,7 +144,7 @@ final class CaOverTlsTest {
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             String address = String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
-            Context context = new Caller(
+            Context context = new RpcCaller(
                             identity(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)), address, "", "")
                     .in(Context.current());
             ServerCall<Q, A> translating = new ForwardingServerCall.SimpleForwardingServerCall<>(call) {

@@ -37,7 +37,7 @@ import org.skep.protocol.NodeCertificateStatusRequest;
 import org.skep.protocol.NodeCertificateStatusResponse;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeSpec;
-import org.skep.rpc.Caller;
+import org.skep.rpc.RpcCaller;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
 
@@ -250,7 +250,7 @@ final class PkiSwarmFixture implements CaClientFactory, AutoCloseable {
     <Q, A> CompletableFuture<A> call(BiConsumer<Q, StreamObserver<A>> method, Q request, Optional<NodeIdentity> who) {
         calls++;
         CompletableFuture<A> answer = new CompletableFuture<>();
-        Caller caller = new Caller(who, "10.0.0.9:" + (40_000 + calls), "", "");
+        RpcCaller caller = new RpcCaller(who, "10.0.0.9:" + (40_000 + calls), "", "");
         try {
             caller.in(Context.current())
                     .run(() -> method.accept(request, new StreamObserver<>() {

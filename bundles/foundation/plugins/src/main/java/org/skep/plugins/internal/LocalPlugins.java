@@ -19,9 +19,9 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmBundles.Drivers;
+import org.skep.plugins.BundleChange;
 import org.skep.plugins.BundleInfo;
 import org.skep.plugins.BundleInfo.Origin;
-import org.skep.plugins.Change;
 import org.skep.plugins.Plugins;
 
 /** Implements {@link Plugins} for the local OSGi framework. */
@@ -67,7 +67,7 @@ public final class LocalPlugins implements Plugins {
     }
 
     @Override
-    public Change install(String file, byte[] jar, Duration timeout) {
+    public BundleChange install(String file, byte[] jar, Duration timeout) {
         BundleFile bundle = BundleFile.of(file, jar);
         return new PlannedChange(
                 planner.planInstall(bundle),
@@ -95,7 +95,7 @@ public final class LocalPlugins implements Plugins {
     }
 
     @Override
-    public Change update(String idOrName, String file, byte[] jar, Duration timeout) {
+    public BundleChange update(String idOrName, String file, byte[] jar, Duration timeout) {
         Bundle bundle = find(idOrName);
         BundleFile replacement = BundleFile.of(file, jar);
         Origin origin = origin(bundle);
@@ -141,7 +141,7 @@ public final class LocalPlugins implements Plugins {
     }
 
     @Override
-    public Change start(String idOrName, Duration timeout) {
+    public BundleChange start(String idOrName, Duration timeout) {
         Bundle bundle = find(idOrName);
         return new PlannedChange(
                 List.of("start " + bundle.getSymbolicName() + " " + bundle.getVersion()),
@@ -149,7 +149,7 @@ public final class LocalPlugins implements Plugins {
     }
 
     @Override
-    public Change stop(String idOrName, Duration timeout) {
+    public BundleChange stop(String idOrName, Duration timeout) {
         Bundle bundle = find(idOrName);
         rejectFramework(bundle);
         if (installer.restartsInstaller(bundle) || isRequiredByShell(bundle)) {
@@ -162,7 +162,7 @@ public final class LocalPlugins implements Plugins {
     }
 
     @Override
-    public Change uninstall(String idOrName) {
+    public BundleChange uninstall(String idOrName) {
         Bundle bundle = find(idOrName);
         rejectFramework(bundle);
         rejectDeployed(bundle, "delete the file");

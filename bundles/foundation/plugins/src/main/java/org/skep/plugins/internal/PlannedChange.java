@@ -1,10 +1,10 @@
 package org.skep.plugins.internal;
 
 import java.util.List;
-import org.skep.plugins.Change;
+import org.skep.plugins.BundleChange;
 
 /** A plan and the action that applies it. */
-record PlannedChange(List<String> plan, Action action) implements Change {
+record PlannedChange(List<String> plan, Action action) implements BundleChange {
 
     PlannedChange {
         plan = List.copyOf(plan);

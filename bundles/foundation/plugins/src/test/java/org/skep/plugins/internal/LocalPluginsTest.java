@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.skep.api.SkepException;
+import org.skep.plugins.BundleChange;
 import org.skep.plugins.BundleInfo;
-import org.skep.plugins.Change;
 import org.skep.plugins.Plugins;
 
 class LocalPluginsTest {
@@ -46,7 +46,7 @@ class LocalPluginsTest {
 
     @Test
     void plansInstallBeforeApplyingIt() throws Exception {
-        Change change = plugins.install("a.jar", TestJar.of("a", "1.0.0").bytes(), Plugins.START_TIMEOUT);
+        BundleChange change = plugins.install("a.jar", TestJar.of("a", "1.0.0").bytes(), Plugins.START_TIMEOUT);
 
         assertThat(change.plan()).containsExactly("install a 1.0.0: nothing else restarts");
         assertThat(framework.bundle("a")).isNull();
@@ -163,7 +163,7 @@ class LocalPluginsTest {
         install(TestJar.of("lib", "1.0.0").exporting("p;version=\"1.0.0\""));
         install(TestJar.of("user", "1.0.0").importing("p;version=\"[1,2)\""));
         install(TestJar.of("bystander", "1.0.0"));
-        Change change = plugins.update(
+        BundleChange change = plugins.update(
                 "lib",
                 "lib.jar",
                 TestJar.of("lib", "1.1.0").exporting("p;version=\"1.1.0\"").bytes(),
@@ -197,7 +197,7 @@ class LocalPluginsTest {
         plugins.install("a.jar", first, Plugins.START_TIMEOUT).apply();
         install(TestJar.of("user", "1.0.0").importing("p"));
         TestJar next = TestJar.of("a", "2.0.0").exporting("p").with("Bundle-Activator", "p.Missing");
-        Change change = plugins.update("a", "a.jar", next.bytes(), Plugins.START_TIMEOUT);
+        BundleChange change = plugins.update("a", "a.jar", next.bytes(), Plugins.START_TIMEOUT);
 
         assertThatThrownBy(change::apply).hasMessageStartingWith("a 2.0.0 failed to start: ");
         assertRuns("a", "1.0.0");

@@ -9,7 +9,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import java.util.Optional;
 import org.skep.api.node.NodeIdentity;
-import org.skep.rpc.Caller;
+import org.skep.rpc.RpcCaller;
 import org.skep.rpc.transport.RpcHeaders;
 
 /** Identifies the caller of each call and rejects unauthorized calls. */
@@ -29,7 +29,7 @@ final class AuthInterceptor implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         ConnectionLimiter.RemotePeer peer = call.getAttributes().get(ConnectionLimiter.PEER);
-        Caller caller = caller(peer, headers);
+        RpcCaller caller = caller(peer, headers);
         String method = call.getMethodDescriptor().getFullMethodName();
         if (!caller.forwardedBy().isEmpty() && !nodes.hasState()) {
             // Without the cluster state, this manager cannot check that the forwarding node is still a manager.
@@ -58,7 +58,7 @@ final class AuthInterceptor implements ServerInterceptor {
      * Returns the caller. For a call forwarded by a manager of this swarm, the identity in the forwarding headers is
      * trusted.
      */
-    private Caller caller(ConnectionLimiter.RemotePeer peer, Metadata headers) {
+    private RpcCaller caller(ConnectionLimiter.RemotePeer peer, Metadata headers) {
         String instance = headerOrEmpty(headers, RpcHeaders.INSTANCE);
         boolean forwarded = isForwarded(headers);
         Optional<NodeIdentity> forwardingManager = peer.identity().filter(node -> node.manager() && isInSwarm(node));
@@ -70,13 +70,13 @@ final class AuthInterceptor implements ServerInterceptor {
                             node,
                             NodeIdentity.MANAGER_UNIT.equals(headers.get(RpcHeaders.FORWARDED_OU)),
                             headerOrEmpty(headers, RpcHeaders.FORWARDED_ORG)));
-            return new Caller(
+            return new RpcCaller(
                     identity,
                     headerOrEmpty(headers, RpcHeaders.REMOTE_ADDRESS),
                     instance,
                     forwardingManager.get().nodeId());
         }
-        return new Caller(peer.identity(), peer.address(), instance, "");
+        return new RpcCaller(peer.identity(), peer.address(), instance, "");
     }
 
     private static boolean isForwarded(Metadata headers) {
@@ -97,7 +97,7 @@ final class AuthInterceptor implements ServerInterceptor {
     }
 
     /** Returns the reason if the caller is not authorized. */
-    private Optional<String> checkAccess(Caller caller, AuthorizationPolicy access) {
+    private Optional<String> checkAccess(RpcCaller caller, AuthorizationPolicy access) {
         if (access == AuthorizationPolicy.ANYONE) {
             return Optional.empty();
         }

@@ -27,7 +27,7 @@ import org.skep.protocol.NodeCAGrpc;
 import org.skep.protocol.ResourceAllocatorGrpc;
 import org.skep.protocol.pulse.PulseGrpc;
 import org.skep.protocol.reach.ReachGrpc;
-import org.skep.rpc.Caller;
+import org.skep.rpc.RpcCaller;
 import org.skep.rpc.transport.RpcHeaders;
 
 /**
@@ -75,12 +75,12 @@ final class LeaderForwarder {
 
     private ServerCall.Listener<byte[]> forward(ServerCall<byte[], byte[]> call, Metadata headers) {
         // Forward only direct calls: this manager vouches for the caller, so it must have verified the caller itself.
-        if (!Caller.current().forwardedBy().isEmpty()) {
+        if (!RpcCaller.current().forwardedBy().isEmpty()) {
             call.close(NOT_LEADER, notAcceptedTrailers());
             return new ServerCall.Listener<>() {};
         }
         ClientCall<byte[], byte[]> upstream = leader.newCall(call.getMethodDescriptor(), CallOptions.DEFAULT);
-        return new ProxyCall(call, upstream).start(forwardingHeaders(headers, Caller.current()));
+        return new ProxyCall(call, upstream).start(forwardingHeaders(headers, RpcCaller.current()));
     }
 
     private static Metadata notAcceptedTrailers() {
@@ -89,7 +89,7 @@ final class LeaderForwarder {
         return trailers;
     }
 
-    private Metadata forwardingHeaders(Metadata incoming, Caller caller) {
+    private Metadata forwardingHeaders(Metadata incoming, RpcCaller caller) {
         Metadata headers = new Metadata();
         headers.merge(incoming);
         RpcHeaders.removeForwardingHeaders(headers);

@@ -25,8 +25,8 @@ import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachGrpc;
 import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.session.MessageSink;
-import org.skep.rpc.Exchange;
 import org.skep.rpc.RemoteErrors;
+import org.skep.rpc.RpcExchange;
 
 /** Tests a bidirectional stream between a worker and the leader, forwarded by a follower. */
 @Timeout(60)
@@ -79,13 +79,13 @@ class ExchangeTest {
         leader.serve(new ReachGrpc.ReachImplBase() {
             @Override
             public StreamObserver<FromNode> converse(StreamObserver<ToNode> answers) {
-                return Exchange.serve(answers, sender -> {
+                return RpcExchange.serve(answers, sender -> {
                     toNode.complete(sender);
                     return leaderSink;
                 });
             }
         });
-        toLeader = Exchange.call(
+        toLeader = RpcExchange.call(
                 swarm.worker("w1", follower), ReachGrpc.getConverseMethod(), CallOptions.DEFAULT, nodeSink);
     }
 

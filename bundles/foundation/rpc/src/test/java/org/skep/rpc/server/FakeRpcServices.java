@@ -10,7 +10,7 @@ import org.skep.protocol.GetRootCACertificateRequest;
 import org.skep.protocol.GetRootCACertificateResponse;
 import org.skep.protocol.HeartbeatRequest;
 import org.skep.protocol.HeartbeatResponse;
-import org.skep.rpc.Caller;
+import org.skep.rpc.RpcCaller;
 
 /** gRPC services for tests. */
 final class FakeRpcServices {
@@ -20,7 +20,7 @@ final class FakeRpcServices {
     /** Responds to heartbeats with a configurable function, and records the callers. */
     static final class Heartbeats extends DispatcherGrpc.DispatcherImplBase {
 
-        final BlockingQueue<Caller> callers = new LinkedBlockingQueue<>();
+        final BlockingQueue<RpcCaller> callers = new LinkedBlockingQueue<>();
         private final Function<HeartbeatRequest, HeartbeatResponse> answers;
 
         Heartbeats() {
@@ -33,7 +33,7 @@ final class FakeRpcServices {
 
         @Override
         public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> answer) {
-            callers.add(Caller.current());
+            callers.add(RpcCaller.current());
             answer.onNext(answers.apply(request));
             answer.onCompleted();
         }
@@ -42,12 +42,12 @@ final class FakeRpcServices {
     /** Serves a root certificate. */
     static final class Roots extends CAGrpc.CAImplBase {
 
-        final BlockingQueue<Caller> callers = new LinkedBlockingQueue<>();
+        final BlockingQueue<RpcCaller> callers = new LinkedBlockingQueue<>();
 
         @Override
         public void getRootCACertificate(
                 GetRootCACertificateRequest request, StreamObserver<GetRootCACertificateResponse> answer) {
-            callers.add(Caller.current());
+            callers.add(RpcCaller.current());
             answer.onNext(GetRootCACertificateResponse.getDefaultInstance());
             answer.onCompleted();
         }

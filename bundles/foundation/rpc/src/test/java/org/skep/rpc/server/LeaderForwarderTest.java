@@ -46,8 +46,8 @@ import org.skep.protocol.PublishLogsMessage;
 import org.skep.protocol.PublishLogsResponse;
 import org.skep.protocol.SessionMessage;
 import org.skep.protocol.SessionRequest;
-import org.skep.rpc.Caller;
 import org.skep.rpc.RemoteErrors;
+import org.skep.rpc.RpcCaller;
 
 @Timeout(60)
 class LeaderForwarderTest {
@@ -76,7 +76,7 @@ class LeaderForwarderTest {
 
         DispatcherGrpc.newBlockingStub(swarm.worker("w1", follower)).heartbeat(HeartbeatRequest.getDefaultInstance());
 
-        Caller caller = service.callers.take();
+        RpcCaller caller = service.callers.take();
         assertThat(caller.identity()).contains(new NodeIdentity("w1", false, RpcSwarmFixture.CLUSTER));
         assertThat(caller.instance()).isEqualTo("instance of w1");
         assertThat(caller.address()).startsWith("127.0.0.1:");
@@ -114,7 +114,7 @@ class LeaderForwarderTest {
             DispatcherGrpc.newBlockingStub(swarm.worker("w1", manager))
                     .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(forged))
                     .heartbeat(HeartbeatRequest.getDefaultInstance());
-            Caller caller = service.callers.take();
+            RpcCaller caller = service.callers.take();
             assertThat(caller.identity()).contains(new NodeIdentity("w1", false, RpcSwarmFixture.CLUSTER));
             assertThat(caller.address()).startsWith("127.0.0.1:");
         }

@@ -58,8 +58,8 @@ import org.skep.protocol.control.Reference;
 import org.skep.protocol.generation.GenerationsGrpc;
 import org.skep.protocol.generation.SignedGeneration;
 import org.skep.protocol.generation.SupersedeResponse;
-import org.skep.rpc.Caller;
 import org.skep.rpc.RemoteErrors;
+import org.skep.rpc.RpcCaller;
 import org.skep.rpc.leader.LeaderTracker;
 import org.skep.store.Kind;
 import org.slf4j.LoggerFactory;
@@ -81,7 +81,7 @@ class RpcServerTest {
 
         heartbeat(swarm.worker("w1", manager));
 
-        Caller caller = service.callers.take();
+        RpcCaller caller = service.callers.take();
         assertThat(caller.identity()).contains(new NodeIdentity("w1", false, RpcSwarmFixture.CLUSTER));
         assertThat(caller.instance()).isEqualTo("instance of w1");
         assertThat(caller.address()).startsWith("127.0.0.1:");

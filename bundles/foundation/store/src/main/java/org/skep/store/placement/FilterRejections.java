@@ -25,9 +25,9 @@ public final class FilterRejections {
     private final Map<NodeFilter, Set<String>> causes = new EnumMap<>(NodeFilter.class);
     private final TaskRequirements requirements;
 
-    public FilterRejections(Collection<NodeInfo> nodes, TaskRequirements requirements) {
+    public FilterRejections(Collection<PlacementNode> nodes, TaskRequirements requirements) {
         this.requirements = requirements;
-        for (NodeInfo node : nodes) {
+        for (PlacementNode node : nodes) {
             NodeFilter.findRejecting(node, requirements).ifPresent(filter -> {
                 counts.merge(filter, 1, Integer::sum);
                 Set<String> filterCauses = causes.computeIfAbsent(filter, key -> new TreeSet<>());

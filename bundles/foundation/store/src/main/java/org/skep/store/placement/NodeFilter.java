@@ -17,8 +17,8 @@ import org.skep.store.placement.NodeRequirements.Plugin;
 public enum NodeFilter {
     READY(Dependency.NODE) {
         @Override
-        boolean accepts(NodeInfo info, TaskRequirements requirements) {
-            return NodeInfo.isAvailable(info.node());
+        boolean accepts(PlacementNode info, TaskRequirements requirements) {
+            return PlacementNode.isAvailable(info.node());
         }
 
         @Override
@@ -29,7 +29,7 @@ public enum NodeFilter {
 
     HEALTHY(Dependency.NODE) {
         @Override
-        boolean accepts(NodeInfo info, TaskRequirements requirements) {
+        boolean accepts(PlacementNode info, TaskRequirements requirements) {
             return NodeRules.isHealthy(info.node());
         }
 
@@ -39,7 +39,7 @@ public enum NodeFilter {
         }
 
         @Override
-        Optional<String> cause(NodeInfo info, TaskRequirements requirements) {
+        Optional<String> cause(PlacementNode info, TaskRequirements requirements) {
             return Optional.of(info.node().getDescription().getProblem());
         }
     },
@@ -47,7 +47,7 @@ public enum NodeFilter {
     /** Rejects a node that runs dockerd in swarm mode if the task uses a feature that only skepd has. */
     STOCK_ENGINE(Dependency.NODE) {
         @Override
-        boolean accepts(NodeInfo info, TaskRequirements requirements) {
+        boolean accepts(PlacementNode info, TaskRequirements requirements) {
             return requirements.nodeRequirements().skepdFeature().isEmpty() || !StockEngine.runsOn(info.node());
         }
 
@@ -60,7 +60,7 @@ public enum NodeFilter {
 
     RESOURCES(Dependency.LOAD) {
         @Override
-        boolean accepts(NodeInfo info, TaskRequirements requirements) {
+        boolean accepts(PlacementNode info, TaskRequirements requirements) {
             return info.fits(requirements.reservations());
         }
 
@@ -72,7 +72,7 @@ public enum NodeFilter {
 
     PLUGINS(Dependency.NODE) {
         @Override
-        boolean accepts(NodeInfo info, TaskRequirements requirements) {
+        boolean accepts(PlacementNode info, TaskRequirements requirements) {
             if (requirements.nodeRequirements().plugins().isEmpty()) {
                 return true;
             }
@@ -108,7 +108,7 @@ public enum NodeFilter {
 
         /** For a missing network driver, returns the node's reason why it cannot attach tasks to overlay networks. */
         @Override
-        Optional<String> cause(NodeInfo info, TaskRequirements requirements) {
+        Optional<String> cause(PlacementNode info, TaskRequirements requirements) {
             NodeDescription node = info.node().getDescription();
             return requirements.nodeRequirements().plugins().stream()
                     .filter(plugin -> plugin.type().equals("Network"))
@@ -121,7 +121,7 @@ public enum NodeFilter {
 
     ENCRYPTION(Dependency.NODE) {
         @Override
-        boolean accepts(NodeInfo info, TaskRequirements requirements) {
+        boolean accepts(PlacementNode info, TaskRequirements requirements) {
             return !requirements.nodeRequirements().encrypted()
                     || !info.node()
                             .getDescription()
@@ -138,7 +138,7 @@ public enum NodeFilter {
 
     FILES(Dependency.NODE) {
         @Override
-        boolean accepts(NodeInfo info, TaskRequirements requirements) {
+        boolean accepts(PlacementNode info, TaskRequirements requirements) {
             // A node sets gives_files if it can mount secrets and configs.
             return !requirements.nodeRequirements().secretsOrConfigs()
                     || info.node().getDescription().getGivesFiles();
@@ -152,7 +152,7 @@ public enum NodeFilter {
 
     SECRET_VARIABLES(Dependency.NODE) {
         @Override
-        boolean accepts(NodeInfo info, TaskRequirements requirements) {
+        boolean accepts(PlacementNode info, TaskRequirements requirements) {
             return !requirements.nodeRequirements().secretVariables()
                     || info.node().getDescription().getFeatureLevel() >= FeatureLevel.SECRET_VARIABLES;
         }
@@ -165,7 +165,7 @@ public enum NodeFilter {
 
     HOST(Dependency.NODE) {
         @Override
-        boolean accepts(NodeInfo info, TaskRequirements requirements) {
+        boolean accepts(PlacementNode info, TaskRequirements requirements) {
             // A node sets heeds_host if it supports the host options in ContainerSpec.host.
             return !requirements.nodeRequirements().hostOptions()
                     || info.node().getDescription().getHeedsHost();
@@ -179,7 +179,7 @@ public enum NodeFilter {
 
     STORED_IMAGE(Dependency.NODE) {
         @Override
-        boolean accepts(NodeInfo info, TaskRequirements requirements) {
+        boolean accepts(PlacementNode info, TaskRequirements requirements) {
             return !requirements.nodeRequirements().storedImage()
                     || info.node().getDescription().getFeatureLevel() >= FeatureLevel.EXTENSIONS;
         }
@@ -192,7 +192,7 @@ public enum NodeFilter {
 
     CONSTRAINTS(Dependency.NODE) {
         @Override
-        boolean accepts(NodeInfo info, TaskRequirements requirements) {
+        boolean accepts(PlacementNode info, TaskRequirements requirements) {
             return Constraint.allMet(requirements.nodeRequirements().constraints(), info.node());
         }
 
@@ -204,7 +204,7 @@ public enum NodeFilter {
 
     PLATFORM(Dependency.NODE) {
         @Override
-        boolean accepts(NodeInfo info, TaskRequirements requirements) {
+        boolean accepts(PlacementNode info, TaskRequirements requirements) {
             return Platforms.allows(requirements.nodeRequirements().platforms(), info.node());
         }
 
@@ -216,7 +216,7 @@ public enum NodeFilter {
 
     HOST_PORTS(Dependency.LOAD) {
         @Override
-        boolean accepts(NodeInfo info, TaskRequirements requirements) {
+        boolean accepts(PlacementNode info, TaskRequirements requirements) {
             return info.arePortsFree(requirements.hostPorts());
         }
 
@@ -228,7 +228,7 @@ public enum NodeFilter {
 
     MAX_REPLICAS(Dependency.LOAD) {
         @Override
-        boolean accepts(NodeInfo info, TaskRequirements requirements) {
+        boolean accepts(PlacementNode info, TaskRequirements requirements) {
             return requirements.maxReplicas() == 0
                     || info.active(requirements.serviceId()) < requirements.maxReplicas();
         }
@@ -261,37 +261,37 @@ public enum NodeFilter {
                 .toArray(NodeFilter[]::new);
     }
 
-    abstract boolean accepts(NodeInfo info, TaskRequirements requirements);
+    abstract boolean accepts(PlacementNode info, TaskRequirements requirements);
 
     /** @param nodes the number of rejected nodes as text, such as "2 nodes" */
     abstract String explain(TaskRequirements requirements, String nodes);
 
     /** Returns the cause of the rejection, if the node reports one. */
-    Optional<String> cause(NodeInfo info, TaskRequirements requirements) {
+    Optional<String> cause(PlacementNode info, TaskRequirements requirements) {
         return Optional.empty();
     }
 
     /** Returns whether the node could take the task if it had no other tasks. */
-    public static boolean isSuitable(NodeInfo info, TaskRequirements requirements) {
+    public static boolean isSuitable(PlacementNode info, TaskRequirements requirements) {
         return findRejecting(NODE_FILTERS, info, requirements) == null;
     }
 
     /** Returns whether a suitable node has capacity for the task. */
-    public static boolean hasCapacity(NodeInfo info, TaskRequirements requirements) {
+    public static boolean hasCapacity(PlacementNode info, TaskRequirements requirements) {
         return findRejecting(LOAD_FILTERS, info, requirements) == null;
     }
 
     /** Returns whether the node could take the task if the node were available. */
-    public static boolean acceptsIfAvailable(NodeInfo info, TaskRequirements requirements) {
+    public static boolean acceptsIfAvailable(PlacementNode info, TaskRequirements requirements) {
         return Arrays.stream(ALL).allMatch(filter -> filter == READY || filter.accepts(info, requirements));
     }
 
     /** Returns the first filter that rejects the node, or empty if the node can take the task. */
-    public static Optional<NodeFilter> findRejecting(NodeInfo info, TaskRequirements requirements) {
+    public static Optional<NodeFilter> findRejecting(PlacementNode info, TaskRequirements requirements) {
         return Optional.ofNullable(findRejecting(ALL, info, requirements));
     }
 
-    private static NodeFilter findRejecting(NodeFilter[] filters, NodeInfo info, TaskRequirements requirements) {
+    private static NodeFilter findRejecting(NodeFilter[] filters, PlacementNode info, TaskRequirements requirements) {
         for (NodeFilter filter : filters) {
             if (!filter.accepts(info, requirements)) {
                 return filter;

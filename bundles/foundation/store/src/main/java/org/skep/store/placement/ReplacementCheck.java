@@ -44,7 +44,7 @@ public final class ReplacementCheck {
 
     private final View view;
 
-    private final Map<String, NodeInfo> loadedNodes = new HashMap<>();
+    private final Map<String, PlacementNode> loadedNodes = new HashMap<>();
 
     public ReplacementCheck(View view) {
 
@@ -162,7 +162,7 @@ public final class ReplacementCheck {
     public Optional<String> reserveOn(Node node, Task old, ServiceSpec spec) {
         return reserveAmong(List.of(node), old, spec).map(reason -> {
             TaskRequirements required = TaskRequirements.of(replacement(old, spec), view);
-            NodeInfo info = info(node, required);
+            PlacementNode info = info(node, required);
             return "node " + Names.of(node) + " cannot start the new task: "
                     + NodeFilter.findRejecting(info, required)
                             .filter(filter -> filter != NodeFilter.READY)
@@ -188,7 +188,7 @@ public final class ReplacementCheck {
         if (dependsOnLoad(required)) {
             view.nodes().get(old.getNodeId()).filter(node -> stays(old)).ifPresent(node -> info(node, required)
                     .remove(old));
-            NodeInfo destination = info(found.get(), required);
+            PlacementNode destination = info(found.get(), required);
             destination.add(next.toBuilder()
                     .setNodeId(found.get().getId())
                     .setStatus(TaskStatus.newBuilder().setState(TaskState.RUNNING))
@@ -212,14 +212,14 @@ public final class ReplacementCheck {
     }
 
     private boolean accepts(Node node, Task old, TaskRequirements required) {
-        NodeInfo info = info(node, required);
+        PlacementNode info = info(node, required);
         List<Task> freed = dependsOnLoad(required) && node.getId().equals(old.getNodeId()) && stays(old)
                 ? List.of(old)
                 : List.of();
         freed.forEach(info::remove);
         boolean fits = NodeFilter.acceptsIfAvailable(info, required);
         freed.forEach(info::add);
-        return fits && (NodeInfo.isAvailable(info.node()) || new DrainRules(view).mayStart(old, node.getId()));
+        return fits && (PlacementNode.isAvailable(info.node()) || new DrainRules(view).mayStart(old, node.getId()));
     }
 
     private static boolean dependsOnLoad(TaskRequirements required) {
@@ -228,11 +228,11 @@ public final class ReplacementCheck {
                 || required.reservations().getSerializedSize() > 0;
     }
 
-    private NodeInfo info(Node node, TaskRequirements required) {
+    private PlacementNode info(Node node, TaskRequirements required) {
         return !dependsOnLoad(required)
                 ? withoutTasks(node)
                 : loadedNodes.computeIfAbsent(node.getId(), id -> {
-                    NodeInfo info = withoutTasks(node);
+                    PlacementNode info = withoutTasks(node);
                     view.tasks().onNode(id).stream()
                             .flatMap(task -> stays(task) ? Stream.of(task) : keptForReplacement(task).stream())
                             .map(task -> task.getServiceId().equals(required.serviceId()) ? task : afterUpdate(task))
@@ -269,8 +269,8 @@ public final class ReplacementCheck {
     }
 
     /** After an election, a node's state is unknown until the node has connected. */
-    private static NodeInfo withoutTasks(Node node) {
-        NodeInfo info = new NodeInfo(node.getId());
+    private static PlacementNode withoutTasks(Node node) {
+        PlacementNode info = new PlacementNode(node.getId());
         info.setNode(
                 node.getStatus().getState() == NodeStatus.State.UNKNOWN
                         ? node.toBuilder()

@@ -9,9 +9,9 @@ import java.util.Set;
 import org.skep.api.file.IoReasons;
 import org.skep.compose.Sources;
 import org.skep.compose.mapping.ProjectKeys;
-import org.skep.compose.tree.Origin;
-import org.skep.compose.tree.Position;
 import org.skep.compose.tree.ProblemCollector;
+import org.skep.compose.tree.SourceOrigin;
+import org.skep.compose.tree.SourcePosition;
 import org.skep.compose.tree.YamlNode;
 import org.skep.compose.tree.YamlNode.Field;
 import org.skep.compose.tree.YamlNode.Mapping;
@@ -42,8 +42,8 @@ record DocumentReader(Sources sources, String directory, ProblemCollector proble
 
     /** Reads the documents without interpolation or conversion. */
     List<YamlNode> readRaw(String path, String baseDirectory, Map<String, String> environment) {
-        Origin origin = new Origin(displayPath(path), baseDirectory, environment);
-        Position wholeFile = new Position(origin, 0, 0);
+        SourceOrigin origin = new SourceOrigin(displayPath(path), baseDirectory, environment);
+        SourcePosition wholeFile = new SourcePosition(origin, 0, 0);
         try {
             List<YamlNode> documents =
                     YamlReader.read(origin, sources.read(path, YamlReader.MAX_FILE_SIZE + 1), problems).stream()

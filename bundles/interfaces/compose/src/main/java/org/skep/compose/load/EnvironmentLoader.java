@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.skep.compose.schema.ReferencedFiles;
 import org.skep.compose.schema.ValuePath;
-import org.skep.compose.tree.Origin;
+import org.skep.compose.tree.SourceOrigin;
 import org.skep.compose.variable.EnvFileParser;
 
 /**
@@ -32,7 +32,7 @@ record EnvironmentLoader(ReferencedFiles referencedFiles) {
                 : where.resolve(DEFAULT_ENV_FILE).filter(referencedFiles.sources()::exists).stream()
                         .toList();
         for (String file : paths) {
-            Origin origin = new Origin(
+            SourceOrigin origin = new SourceOrigin(
                     files.isEmpty() ? DEFAULT_ENV_FILE : file, where.origin().directory(), userEnvironment);
             referencedFiles
                     .readResolved(file, MAX_ENV_FILE_SIZE, where)

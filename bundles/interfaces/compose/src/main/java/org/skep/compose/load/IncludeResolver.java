@@ -15,8 +15,8 @@ import org.skep.compose.schema.SchemaKey;
 import org.skep.compose.schema.StringListParser;
 import org.skep.compose.schema.ValueParser;
 import org.skep.compose.schema.ValuePath;
-import org.skep.compose.tree.Origin;
-import org.skep.compose.tree.Position;
+import org.skep.compose.tree.SourceOrigin;
+import org.skep.compose.tree.SourcePosition;
 import org.skep.compose.tree.YamlNode;
 import org.skep.compose.tree.YamlNode.Field;
 import org.skep.compose.tree.YamlNode.Mapping;
@@ -102,12 +102,13 @@ record IncludeResolver(FileMerger fileMerger, EnvironmentLoader environmentLoade
                         .map(Path::toString)
                         .orElse("")
                 : where.resolve(include.directory).orElse("");
-        Origin origin =
-                new Origin(where.origin().file(), directory, where.origin().environment());
+        SourceOrigin origin = new SourceOrigin(
+                where.origin().file(), directory, where.origin().environment());
         ValuePath whereInIncludedProject = new ValuePath(
                 where.parent(),
                 where.name(),
-                new Position(origin, where.position().line(), where.position().column()),
+                new SourcePosition(
+                        origin, where.position().line(), where.position().column()),
                 where.problems());
         List<String> envFiles = include.envFiles.stream()
                 .flatMap(path -> where.resolve(path).stream())

@@ -17,9 +17,9 @@ import org.skep.compose.Sources;
 import org.skep.compose.mapping.ProjectDraft;
 import org.skep.compose.schema.ReferencedFiles;
 import org.skep.compose.schema.ValuePath;
-import org.skep.compose.tree.Origin;
-import org.skep.compose.tree.Position;
 import org.skep.compose.tree.ProblemCollector;
+import org.skep.compose.tree.SourceOrigin;
+import org.skep.compose.tree.SourcePosition;
 import org.skep.compose.tree.YamlNode;
 import org.skep.compose.tree.YamlNode.Mapping;
 import org.skep.compose.tree.YamlNode.Scalar;
@@ -108,7 +108,7 @@ public final class ProjectLoader {
     }
 
     private ValuePath rootPath(String directory, Map<String, String> environment) {
-        return ValuePath.root(new Position(new Origin(directory, directory, environment), 0, 0), problems);
+        return ValuePath.root(new SourcePosition(new SourceOrigin(directory, directory, environment), 0, 0), problems);
     }
 
     private String resolveUserPath(String path) {

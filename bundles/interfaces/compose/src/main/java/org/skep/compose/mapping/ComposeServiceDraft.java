@@ -20,8 +20,8 @@ import org.skep.compose.Dialect;
 import org.skep.compose.Service;
 import org.skep.compose.SwarmNames;
 import org.skep.compose.schema.ValuePath;
-import org.skep.compose.tree.Origin;
 import org.skep.compose.tree.ProblemCollector;
+import org.skep.compose.tree.SourceOrigin;
 import org.skep.compose.variable.EnvFileParser;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.GlobalJob;
@@ -197,7 +197,7 @@ final class ComposeServiceDraft {
             ValuePath where,
             Map<String, String> visibleVariables,
             Map<String, String> earlier) {
-        Origin origin = new Origin(path, where.origin().directory(), visibleVariables);
+        SourceOrigin origin = new SourceOrigin(path, where.origin().directory(), visibleVariables);
         return project.referencedFiles()
                 .read(path, MAX_ENV_FILE_SIZE, where)
                 .map(content -> EnvFileParser.read(origin, content, raw, earlier, where.problems()))

@@ -2,8 +2,8 @@ package org.skep.compose.reader;
 
 import java.util.Map;
 import org.skep.api.SkepException;
-import org.skep.compose.tree.Origin;
 import org.skep.compose.tree.ProblemCollector;
+import org.skep.compose.tree.SourceOrigin;
 import org.skep.compose.variable.EnvFileParser;
 
 /** Reads an env file with credentials by the rules of Compose. Warnings are errors, because no user sees the result. */
@@ -14,7 +14,7 @@ public final class CredentialFile {
     public static Map<String, String> read(byte[] content, String source) {
         ProblemCollector problems = new ProblemCollector();
         Map<String, String> variables =
-                EnvFileParser.readCredentials(new Origin(source, "", Map.of()), content, problems);
+                EnvFileParser.readCredentials(new SourceOrigin(source, "", Map.of()), content, problems);
         if (!problems.entries().isEmpty()) {
             ProblemCollector.Entry first = problems.entries().get(0);
             throw SkepException.user(

@@ -3,9 +3,9 @@ package org.skep.compose.schema;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.skep.compose.tree.Origin;
-import org.skep.compose.tree.Position;
 import org.skep.compose.tree.ProblemCollector;
+import org.skep.compose.tree.SourceOrigin;
+import org.skep.compose.tree.SourcePosition;
 import org.skep.compose.tree.YamlNode;
 
 /**
@@ -14,13 +14,13 @@ import org.skep.compose.tree.YamlNode;
  * @param parent the enclosing value, or null at the top level
  * @param name the value's key
  */
-public record ValuePath(ValuePath parent, String name, Position position, ProblemCollector problems) {
+public record ValuePath(ValuePath parent, String name, SourcePosition position, ProblemCollector problems) {
 
-    public static ValuePath root(Position position, ProblemCollector problems) {
+    public static ValuePath root(SourcePosition position, ProblemCollector problems) {
         return new ValuePath(null, "", position, problems);
     }
 
-    public ValuePath child(String key, Position position) {
+    public ValuePath child(String key, SourcePosition position) {
         return new ValuePath(this, key, position, problems);
     }
 
@@ -53,7 +53,7 @@ public record ValuePath(ValuePath parent, String name, Position position, Proble
         return path.isEmpty() ? "" : path + ": ";
     }
 
-    public Origin origin() {
+    public SourceOrigin origin() {
         return position.origin();
     }
 

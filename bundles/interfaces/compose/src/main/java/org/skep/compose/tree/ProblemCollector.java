@@ -13,34 +13,34 @@ import org.skep.protocol.value.ValueException;
 public final class ProblemCollector {
 
     /** An error or warning at a position. */
-    public record Entry(Position position, boolean fatal, String message) {}
+    public record Entry(SourcePosition position, boolean fatal, String message) {}
 
     private record DeduplicationKey(String file, int line, int column, String message) {}
 
     private final Map<DeduplicationKey, Entry> entries = new LinkedHashMap<>();
     private final Set<String> reportedOnce = new HashSet<>();
 
-    public void error(Position position, String message) {
+    public void error(SourcePosition position, String message) {
         error(position, "", message);
     }
 
     /** @param prefix the text before the message, usually the key path; it is ignored when detecting duplicates */
-    public void error(Position position, String prefix, String message) {
+    public void error(SourcePosition position, String prefix, String message) {
         add(position, message, new Entry(position, /* fatal= */ true, prefix + message));
     }
 
-    public void warn(Position position, String prefix, String message) {
+    public void warn(SourcePosition position, String prefix, String message) {
         add(position, message, new Entry(position, /* fatal= */ false, prefix + message));
     }
 
     /** As {@link #warn}, but reports each message only at its first position. */
-    public void warnOnce(Position position, String message) {
+    public void warnOnce(SourcePosition position, String message) {
         if (reportedOnce.add(message)) {
             warn(position, "", message);
         }
     }
 
-    private void add(Position position, String message, Entry entry) {
+    private void add(SourcePosition position, String message, Entry entry) {
         entries.putIfAbsent(
                 new DeduplicationKey(position.origin().file(), position.line(), position.column(), message), entry);
     }

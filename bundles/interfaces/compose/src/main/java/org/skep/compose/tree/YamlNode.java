@@ -16,7 +16,7 @@ public sealed interface YamlNode {
         OVERRIDE
     }
 
-    Position position();
+    SourcePosition position();
 
     Tag tag();
 
@@ -31,16 +31,16 @@ public sealed interface YamlNode {
      * @param quoted whether the text was quoted; a quoted empty string or {@code null} counts as a value
      * @param template the text before interpolation, or empty if it had no variables
      */
-    record Scalar(Position position, Tag tag, String text, boolean quoted, String template) implements YamlNode {
+    record Scalar(SourcePosition position, Tag tag, String text, boolean quoted, String template) implements YamlNode {
 
         private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
 
-        public Scalar(Position position, String text) {
+        public Scalar(SourcePosition position, String text) {
             this(position, Tag.NONE, text, true, "");
         }
 
         /** Creates the node for an omitted value. */
-        public static Scalar missing(Position position) {
+        public static Scalar missing(SourcePosition position) {
             return new Scalar(position, Tag.NONE, "", false, "");
         }
 
@@ -51,11 +51,11 @@ public sealed interface YamlNode {
     }
 
     /** A sequence. */
-    record Sequence(Position position, Tag tag, List<YamlNode> items) implements YamlNode {}
+    record Sequence(SourcePosition position, Tag tag, List<YamlNode> items) implements YamlNode {}
 
     /** A mapping, in file order. */
-    record Mapping(Position position, Tag tag, Map<String, Field> fields) implements YamlNode {}
+    record Mapping(SourcePosition position, Tag tag, Map<String, Field> fields) implements YamlNode {}
 
     /** An entry of a mapping. */
-    record Field(Position keyPosition, YamlNode value) {}
+    record Field(SourcePosition keyPosition, YamlNode value) {}
 }

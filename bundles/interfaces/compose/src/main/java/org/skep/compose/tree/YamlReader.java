@@ -41,7 +41,7 @@ public final class YamlReader {
     private static final int MAX_VALUES = 500_000;
     private static final String MERGE_KEY = "<<";
 
-    private final Origin origin;
+    private final SourceOrigin origin;
     private final ProblemCollector problems;
     private final Iterator<Event> events;
     private final Map<Anchor, Anchored> anchors = new HashMap<>();
@@ -59,15 +59,15 @@ public final class YamlReader {
     private static final class InvalidYamlException extends RuntimeException {
 
         private static final long serialVersionUID = 1L;
-        private final transient Position at;
+        private final transient SourcePosition at;
 
-        InvalidYamlException(Position at, String message) {
+        InvalidYamlException(SourcePosition at, String message) {
             super(message);
             this.at = at;
         }
     }
 
-    private YamlReader(Origin origin, String text, ProblemCollector problems) {
+    private YamlReader(SourceOrigin origin, String text, ProblemCollector problems) {
         this.origin = origin;
         this.problems = problems;
         LoadSettings settings = LoadSettings.builder()
@@ -78,37 +78,38 @@ public final class YamlReader {
     }
 
     /** Returns all documents of a file. If the file is invalid, reports a problem and returns an empty list. */
-    public static List<YamlNode> read(Origin origin, byte[] content, ProblemCollector problems) {
+    public static List<YamlNode> read(SourceOrigin origin, byte[] content, ProblemCollector problems) {
         if (content.length > MAX_FILE_SIZE) {
-            problems.error(new Position(origin, 0, 0), "the file is larger than " + (MAX_FILE_SIZE >> 20) + " MiB");
+            problems.error(
+                    new SourcePosition(origin, 0, 0), "the file is larger than " + (MAX_FILE_SIZE >> 20) + " MiB");
             return List.of();
         }
         try {
             return parse(origin, new String(TextLines.joined(content), StandardCharsets.UTF_8), problems);
         } catch (TextException e) {
-            problems.error(new Position(origin, e.line(), 1), e.getMessage());
+            problems.error(new SourcePosition(origin, e.line(), 1), e.getMessage());
             return List.of();
         }
     }
 
-    private static List<YamlNode> parse(Origin origin, String text, ProblemCollector problems) {
+    private static List<YamlNode> parse(SourceOrigin origin, String text, ProblemCollector problems) {
         try {
             return new YamlReader(origin, text, problems).readDocuments();
         } catch (InvalidYamlException e) {
             problems.error(e.at, e.getMessage());
         } catch (MarkedYamlEngineException e) {
-            Position at =
-                    e.getProblemMark().map(mark -> toPosition(origin, mark)).orElse(new Position(origin, 0, 0));
+            SourcePosition at =
+                    e.getProblemMark().map(mark -> toPosition(origin, mark)).orElse(new SourcePosition(origin, 0, 0));
             problems.error(at, SyntaxErrorMessages.explain(e, text));
         } catch (ReaderException e) {
             int line = SyntaxErrorMessages.lineOf(text, text.indexOf(e.getCodePoint()));
             problems.error(
-                    new Position(origin, line, 1),
+                    new SourcePosition(origin, line, 1),
                     String.format(
                             "invalid control character U+%04X: delete it, or write it as \"\\u%1$04X\"",
                             e.getCodePoint()));
         } catch (YamlEngineException e) {
-            problems.error(new Position(origin, 0, 0), "invalid YAML: " + ProblemCollector.quote(e.getMessage()));
+            problems.error(new SourcePosition(origin, 0, 0), "invalid YAML: " + ProblemCollector.quote(e.getMessage()));
         }
         return List.of();
     }
@@ -126,7 +127,7 @@ public final class YamlReader {
     }
 
     private YamlNode readNode(NodeEvent event) {
-        Position at = position(event);
+        SourcePosition at = position(event);
         if (event instanceof AliasEvent alias) {
             return resolveAlias(alias, at);
         }
@@ -141,7 +142,7 @@ public final class YamlReader {
         return node;
     }
 
-    private YamlNode resolveAlias(AliasEvent event, Position at) {
+    private YamlNode resolveAlias(AliasEvent event, SourcePosition at) {
         Anchor anchor = event.getAnchor().orElseThrow();
         Anchored anchored = anchors.get(anchor);
         if (anchored == null) {
@@ -156,14 +157,14 @@ public final class YamlReader {
      * Enforces the limit on the number of values. Each use of an alias adds all values of the anchored node, because
      * later processing visits them once per use.
      */
-    private void countValues(int count, Position at) {
+    private void countValues(int count, SourcePosition at) {
         valueCount += count;
         if (valueCount > MAX_VALUES) {
             throw new InvalidYamlException(at, "the file has more than " + MAX_VALUES + " values, including aliases");
         }
     }
 
-    private YamlNode readCollection(CollectionStartEvent event, Position at) {
+    private YamlNode readCollection(CollectionStartEvent event, SourcePosition at) {
         if (++depth > MAX_DEPTH) {
             throw new InvalidYamlException(at, "values are nested more than " + MAX_DEPTH + " levels deep");
         }
@@ -234,11 +235,11 @@ public final class YamlReader {
         };
     }
 
-    private Position position(Event event) {
-        return event.getStartMark().map(mark -> toPosition(origin, mark)).orElse(new Position(origin, 0, 0));
+    private SourcePosition position(Event event) {
+        return event.getStartMark().map(mark -> toPosition(origin, mark)).orElse(new SourcePosition(origin, 0, 0));
     }
 
-    private static Position toPosition(Origin origin, Mark mark) {
-        return new Position(origin, mark.getLine() + 1, mark.getColumn() + 1);
+    private static SourcePosition toPosition(SourceOrigin origin, Mark mark) {
+        return new SourcePosition(origin, mark.getLine() + 1, mark.getColumn() + 1);
     }
 }

@@ -6,9 +6,9 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.skep.api.file.TextException;
 import org.skep.api.file.TextLines;
-import org.skep.compose.tree.Origin;
-import org.skep.compose.tree.Position;
 import org.skep.compose.tree.ProblemCollector;
+import org.skep.compose.tree.SourceOrigin;
+import org.skep.compose.tree.SourcePosition;
 import org.skep.compose.variable.Interpolation.BadTemplateException;
 
 /**
@@ -26,7 +26,7 @@ public final class EnvFileParser {
     /** Matches the start of another variable assignment, which Docker Compose accepts after a closing quote. */
     private static final Pattern NEXT_STATEMENT = Pattern.compile("[\\p{L}\\p{N}_.\\[\\] \\t-]+(?:[=:\\n]|\\z)");
 
-    private final Origin origin;
+    private final SourceOrigin origin;
     private final String text;
     private final boolean raw;
     private final ProblemCollector problems;
@@ -46,7 +46,7 @@ public final class EnvFileParser {
      */
     private long substitutedLength;
 
-    private EnvFileParser(Origin origin, String text, boolean raw, ProblemCollector problems) {
+    private EnvFileParser(SourceOrigin origin, String text, boolean raw, ProblemCollector problems) {
         this.origin = origin;
         this.text = text;
         this.raw = raw;
@@ -59,23 +59,27 @@ public final class EnvFileParser {
      * @return the earlier variables merged with those of this file
      */
     public static Map<String, String> read(
-            Origin origin, byte[] content, boolean raw, Map<String, String> earlier, ProblemCollector problems) {
+            SourceOrigin origin, byte[] content, boolean raw, Map<String, String> earlier, ProblemCollector problems) {
         return read(origin, content, raw, problems, parser -> parser.variables.putAll(earlier));
     }
 
-    public static Map<String, String> readCredentials(Origin origin, byte[] content, ProblemCollector problems) {
+    public static Map<String, String> readCredentials(SourceOrigin origin, byte[] content, ProblemCollector problems) {
         return read(origin, content, /* raw= */ false, problems, parser -> parser.credentials = true);
     }
 
     private static Map<String, String> read(
-            Origin origin, byte[] content, boolean raw, ProblemCollector problems, Consumer<EnvFileParser> setUp) {
+            SourceOrigin origin,
+            byte[] content,
+            boolean raw,
+            ProblemCollector problems,
+            Consumer<EnvFileParser> setUp) {
         try {
             EnvFileParser parser = new EnvFileParser(origin, String.join("\n", TextLines.of(content)), raw, problems);
             setUp.accept(parser);
             parser.read();
             return parser.variables;
         } catch (TextException e) {
-            problems.error(new Position(origin, e.line(), 1), e.getMessage());
+            problems.error(new SourcePosition(origin, e.line(), 1), e.getMessage());
             return Map.of();
         }
     }
@@ -93,7 +97,7 @@ public final class EnvFileParser {
     }
 
     private void readVariable() {
-        Position position = position();
+        SourcePosition position = position();
         String separators = raw ? "=\n" : "=:\n";
         int end = index;
         while (end < text.length() && separators.indexOf(text.charAt(end)) < 0) {
@@ -117,7 +121,7 @@ public final class EnvFileParser {
         }
     }
 
-    private String readValue(Position position) {
+    private String readValue(SourcePosition position) {
         if (raw) {
             return readRestOfLine();
         }
@@ -138,7 +142,7 @@ public final class EnvFileParser {
     }
 
     /** Reports text that follows a closing quote. The message omits the text, which may be part of a password. */
-    private void checkAfterQuote(Position position) {
+    private void checkAfterQuote(SourcePosition position) {
         skipSpaces();
         if (index == text.length() || text.charAt(index) == '\n' || text.charAt(index) == '#') {
             return;
@@ -155,7 +159,7 @@ public final class EnvFileParser {
     /**
      * Reads a quoted value. A double-quoted value is interpolated later, so an escaped dollar sign becomes {@code $$}.
      */
-    private String readQuoted(char quote, Position position) {
+    private String readQuoted(char quote, SourcePosition position) {
         StringBuilder value = new StringBuilder();
         index++;
         while (index < text.length() && text.charAt(index) != quote) {
@@ -210,7 +214,7 @@ public final class EnvFileParser {
         return Character.toString(Integer.parseInt(digits.group(), 8));
     }
 
-    private String expand(String value, Position position) {
+    private String expand(String value, SourcePosition position) {
         String expanded = "";
         ProblemCollector details = credentials ? new ProblemCollector() : problems;
         try {
@@ -260,13 +264,13 @@ public final class EnvFileParser {
         return line;
     }
 
-    private Position position() {
+    private SourcePosition position() {
         for (; countedUpTo < index; countedUpTo++) {
             if (text.charAt(countedUpTo) == '\n') {
                 line++;
                 lineStart = countedUpTo + 1;
             }
         }
-        return new Position(origin, line, index - lineStart + 1);
+        return new SourcePosition(origin, line, index - lineStart + 1);
     }
 }

@@ -1,11 +1,11 @@
 package org.skep.compose.variable;
 
 import java.util.function.Function;
-import org.skep.compose.tree.Position;
 import org.skep.compose.tree.ProblemCollector;
+import org.skep.compose.tree.SourcePosition;
 
 /** Supplies variables for the string at a position, and warns once about each variable that is not set. */
-record WarningVariableSource(Function<String, String> values, Position position, ProblemCollector problems)
+record WarningVariableSource(Function<String, String> values, SourcePosition position, ProblemCollector problems)
         implements Interpolation.VariableSource {
 
     @Override

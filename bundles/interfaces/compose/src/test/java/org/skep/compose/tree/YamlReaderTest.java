@@ -15,7 +15,7 @@ import org.skep.compose.tree.YamlNode.Sequence;
 
 class YamlReaderTest {
 
-    private static final Origin ORIGIN = new Origin("compose.yaml", "/", Map.of());
+    private static final SourceOrigin ORIGIN = new SourceOrigin("compose.yaml", "/", Map.of());
 
     /** Valid and invalid lines of YAML, separated by semicolons. */
     private static final List<String> LINES =
@@ -47,8 +47,8 @@ class YamlReaderTest {
 
         assertThat(((Sequence) child(root, "ports")).items())
                 .containsExactly(
-                        new Scalar(new Position(ORIGIN, 4, 3), YamlNode.Tag.NONE, "22:22", false, ""),
-                        new Scalar(new Position(ORIGIN, 5, 3), YamlNode.Tag.NONE, "0440", true, ""));
+                        new Scalar(new SourcePosition(ORIGIN, 4, 3), YamlNode.Tag.NONE, "22:22", false, ""),
+                        new Scalar(new SourcePosition(ORIGIN, 5, 3), YamlNode.Tag.NONE, "0440", true, ""));
         assertThat(((Scalar) child(root, "url")).text()).isEqualTo("http://example.org/#top");
         assertThat(child(root, "empty").isPresent()).isFalse();
     }

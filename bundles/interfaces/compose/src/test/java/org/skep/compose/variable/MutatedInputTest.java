@@ -10,9 +10,9 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.skep.compose.tree.Origin;
-import org.skep.compose.tree.Position;
 import org.skep.compose.tree.ProblemCollector;
+import org.skep.compose.tree.SourceOrigin;
+import org.skep.compose.tree.SourcePosition;
 import org.skep.compose.variable.Interpolation.BadTemplateException;
 
 /**
@@ -23,7 +23,7 @@ class MutatedInputTest {
 
     private static final int RUNS = Integer.getInteger("skep.fuzz.runs", 10_000);
     private static final long SEED = Long.getLong("skep.fuzz.seed", 1);
-    private static final Origin ORIGIN = new Origin("vars", "/", Map.of("SET", "value", "EMPTY", ""));
+    private static final SourceOrigin ORIGIN = new SourceOrigin("vars", "/", Map.of("SET", "value", "EMPTY", ""));
     private static final String ENV_FILE =
             "# comment\nexport A = a #b\nB: \"x\\n\\0101\n${A:-{}}\" C=1\nD='$A\\''\nSET\nE=${B}${NONE:+$A}\n";
     private static final String TEXT = "a $$ $SET ${SET} ${NONE:-${EMPTY:+x}{\"a\":1}} ${SET:?why} ${NONE-}";
@@ -116,7 +116,7 @@ class MutatedInputTest {
 
     private static String resultOrError(String text) {
         try {
-            Position at = new Position(ORIGIN, 1, 1);
+            SourcePosition at = new SourcePosition(ORIGIN, 1, 1);
             return Interpolation.expand(
                     text, new WarningVariableSource(ORIGIN.environment()::get, at, new ProblemCollector()));
         } catch (BadTemplateException e) {

@@ -15,7 +15,7 @@ import org.skep.api.SkepException;
 import org.skep.control.Control;
 import org.skep.control.LocalTasks;
 import org.skep.control.ManagerSummary;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.status.ServiceState;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Network;
@@ -36,14 +36,14 @@ public final class SnapshotBuilder {
     private static final int MAX_TASKS = 20_000;
 
     private final Control control;
-    private final Swarm swarm;
+    private final SwarmLifecycle swarm;
     private final InstantSource clock;
 
-    public SnapshotBuilder(Control control, Swarm swarm) {
+    public SnapshotBuilder(Control control, SwarmLifecycle swarm) {
         this(control, swarm, InstantSource.system());
     }
 
-    SnapshotBuilder(Control control, Swarm swarm, InstantSource clock) {
+    SnapshotBuilder(Control control, SwarmLifecycle swarm, InstantSource clock) {
         this.control = control;
         this.swarm = swarm;
         this.clock = clock;
@@ -85,7 +85,7 @@ public final class SnapshotBuilder {
 
     /** Reads this node's swarm membership and the status of the managers. */
     private Map<String, Object> readSwarmState() {
-        Swarm.Status status = swarm.membership();
+        SwarmLifecycle.Status status = swarm.membership();
         Map<String, Object> state = new HashMap<>();
         state.put("state", status.state().name().toLowerCase(Locale.ROOT));
         state.put("self", status.nodeId());

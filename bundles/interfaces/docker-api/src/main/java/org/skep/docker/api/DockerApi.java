@@ -22,7 +22,7 @@ import org.skep.api.node.NodeConfig;
 import org.skep.api.runtime.ImagePusher;
 import org.skep.api.runtime.SwarmRegistry;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.docker.api.http.ApiCall;
 import org.skep.docker.api.http.ApiPath;
 import org.skep.docker.api.http.ApiRouter;
@@ -37,7 +37,7 @@ import org.skep.docker.api.http.ReadHandlers;
 import org.skep.docker.api.swarm.BuilderVersionCache;
 import org.skep.docker.api.swarm.EventEndpoints;
 import org.skep.docker.api.swarm.LogEndpoints;
-import org.skep.docker.api.swarm.ManagerCheck;
+import org.skep.docker.api.swarm.ManagerRoleGuard;
 import org.skep.docker.api.swarm.NetworkAttachmentEndpoints;
 import org.skep.docker.api.swarm.NetworkEndpoints;
 import org.skep.docker.api.swarm.NodeEndpoints;
@@ -103,7 +103,7 @@ public final class DockerApi implements HttpHandler {
     @Activate
     public DockerApi(
             @Reference Control control,
-            @Reference Swarm swarm,
+            @Reference SwarmLifecycle swarm,
             @Reference NodeConfig config,
             @Reference ResponseBudget budget) {
         this.control = control;
@@ -115,7 +115,7 @@ public final class DockerApi implements HttpHandler {
                 "Server",
                 "Skep/" + config.version() + " (linux)");
         ReadHandlers reads = new ReadHandlers(budget);
-        ManagerCheck managerCheck = new ManagerCheck(swarm);
+        ManagerRoleGuard managerCheck = new ManagerRoleGuard(swarm);
         new SystemEndpoints(
                         control,
                         swarm,
@@ -149,7 +149,12 @@ public final class DockerApi implements HttpHandler {
                 .register(routes);
     }
 
-    DockerApi(Control control, Swarm swarm, NodeConfig config, ResponseBudget budget, EngineAccess engineAccess) {
+    DockerApi(
+            Control control,
+            SwarmLifecycle swarm,
+            NodeConfig config,
+            ResponseBudget budget,
+            EngineAccess engineAccess) {
         this(control, swarm, config, budget);
         this.engineAccess = engineAccess;
     }

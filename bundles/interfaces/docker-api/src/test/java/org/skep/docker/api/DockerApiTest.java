@@ -24,7 +24,7 @@ import org.skep.api.command.Role;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
 import org.skep.control.LocalTasks;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.testing.FakeLeader;
 import org.skep.control.testing.StubControl;
 import org.skep.docker.api.http.EngineAccess;
@@ -111,9 +111,9 @@ class DockerApiTest {
         };
     }
 
-    private static Swarm swarm() {
-        Swarm.Status status = new Swarm.Status(
-                Swarm.State.ACTIVE,
+    private static SwarmLifecycle swarm() {
+        SwarmLifecycle.Status status = new SwarmLifecycle.Status(
+                SwarmLifecycle.State.ACTIVE,
                 "n1",
                 "c1",
                 true,
@@ -126,7 +126,7 @@ class DockerApiTest {
                 "alpha",
                 "docker",
                 "20.10");
-        return PartialStub.of(Swarm.class, Map.of("membership", args -> status));
+        return PartialStub.of(SwarmLifecycle.class, Map.of("membership", args -> status));
     }
 
     private static NodeConfig config() {

@@ -20,9 +20,9 @@ import org.skep.control.LocalTasks;
 import org.skep.control.Logs;
 import org.skep.control.Networks;
 import org.skep.control.Nodes;
-import org.skep.control.Plugins;
 import org.skep.control.Registries;
 import org.skep.control.ServiceChanges;
+import org.skep.control.SwarmPlugins;
 import org.skep.control.TaskAccess;
 import org.skep.control.Tasks;
 import org.skep.control.Upgrades;
@@ -144,8 +144,8 @@ public final class ControlClient implements Control {
     }
 
     @Override
-    public Plugins plugins() {
-        return new Plugins(
+    public SwarmPlugins plugins() {
+        return new SwarmPlugins(
                 leader(), PluginValidator::check, jar -> local().plugins().replicate(jar), local::predatesExtensions);
     }
 

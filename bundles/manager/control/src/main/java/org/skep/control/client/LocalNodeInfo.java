@@ -14,7 +14,7 @@ import org.skep.api.file.IoReasons;
 import org.skep.api.node.ManagerStart;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmMembership;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.UserRules;
 import org.skep.control.support.DynamicReference;
 import org.skep.protocol.AccessFiles;
@@ -29,7 +29,7 @@ public final class LocalNodeInfo {
     /** Present only while this node is an unlocked manager. */
     private final DynamicReference<ManagerStart> managerStart = new DynamicReference<>(() -> {});
 
-    private final DynamicReference<Swarm> swarm = new DynamicReference<>(() -> {});
+    private final DynamicReference<SwarmLifecycle> swarm = new DynamicReference<>(() -> {});
     private volatile Optional<AccessFiles> accessFiles = Optional.empty();
 
     @Reference(
@@ -60,11 +60,11 @@ public final class LocalNodeInfo {
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
-    void bindSwarm(Swarm service) {
+    void bindSwarm(SwarmLifecycle service) {
         swarm.bind(service);
     }
 
-    void unbindSwarm(Swarm service) {
+    void unbindSwarm(SwarmLifecycle service) {
         swarm.unbind(service);
     }
 
@@ -109,7 +109,7 @@ public final class LocalNodeInfo {
 
     private SkepException notManager() {
         if (swarm.get()
-                .filter(node -> node.membership().state() == Swarm.State.LOCKED)
+                .filter(node -> node.membership().state() == SwarmLifecycle.State.LOCKED)
                 .isPresent()) {
             return SkepException.state(
                     ErrorCodes.LOCKED,

@@ -23,8 +23,8 @@ import org.skep.protocol.reach.UsageQuestion;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.session.Inbox;
 import org.skep.protocol.session.MessageSink;
-import org.skep.rpc.Exchange;
 import org.skep.rpc.RemoteErrors;
+import org.skep.rpc.RpcExchange;
 
 /**
  * Implements {@link TaskAccess} (exec, stats and top for tasks) with calls to the leader. A running exec session ends if the
@@ -40,7 +40,7 @@ record TaskAccessClient(LeaderStub api, Consumer<ExecCall> precheck) implements 
         precheck.accept(call);
         Inbox<ExecAnswer> responses = new Inbox<>();
         MessageSink<ExecMessage> requests =
-                Exchange.call(api.stub().getChannel(), ControlGrpc.getExecMethod(), CallOptions.DEFAULT, responses);
+                RpcExchange.call(api.stub().getChannel(), ControlGrpc.getExecMethod(), CallOptions.DEFAULT, responses);
         try {
             requests.take(ExecMessage.newBuilder().setCall(call).build());
             return relayOutput(responses, requests, console);

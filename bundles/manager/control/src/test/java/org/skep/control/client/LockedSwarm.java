@@ -3,11 +3,11 @@ package org.skep.control.client;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.store.backup.Backup;
 
 /** A node whose keys are locked. */
-final class LockedSwarm implements Swarm {
+final class LockedSwarm implements SwarmLifecycle {
 
     @Override
     public Status status() {

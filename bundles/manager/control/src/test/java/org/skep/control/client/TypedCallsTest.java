@@ -41,9 +41,9 @@ import org.skep.control.Clusters;
 import org.skep.control.LeaderStub;
 import org.skep.control.Networks;
 import org.skep.control.Nodes;
-import org.skep.control.Plugins;
 import org.skep.control.Registries;
 import org.skep.control.Services;
+import org.skep.control.SwarmPlugins;
 import org.skep.control.Tasks;
 import org.skep.control.Volumes;
 import org.skep.control.server.cluster.PluginValidator;
@@ -179,11 +179,11 @@ class TypedCallsTest {
                 call("UpdateSecret id: \"x\" after: 4 rollback_to: 0 " + by, a -> new ContentsClient<>(
                                 a, ContentMethods.SECRETS)
                         .rollback("x", 4, OptionalLong.empty(), ANN)),
-                call("ListPlugins", a -> new Plugins(a, PluginValidator::check, TypedCallsTest::file, () -> false)
+                call("ListPlugins", a -> new SwarmPlugins(a, PluginValidator::check, TypedCallsTest::file, () -> false)
                         .list()),
                 call(
                         "GetPlugin reference: \"x\"",
-                        a -> new Plugins(a, PluginValidator::check, TypedCallsTest::file, () -> false).get("x")),
+                        a -> new SwarmPlugins(a, PluginValidator::check, TypedCallsTest::file, () -> false).get("x")),
                 call(
                         "Login registry: \"x\" credentials: \"y\"",
                         a -> done(() -> new Registries(a, () -> {}).login("x", "y"))),
@@ -228,7 +228,7 @@ class TypedCallsTest {
     @Test
     void replicatesOnlyValidPluginJars() {
         List<byte[]> copied = new ArrayList<>();
-        Plugins plugins = new Plugins(
+        SwarmPlugins plugins = new SwarmPlugins(
                 api,
                 PluginValidator::check,
                 jar -> {

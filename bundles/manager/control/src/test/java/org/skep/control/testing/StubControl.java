@@ -11,9 +11,9 @@ import org.skep.control.LeaderStub;
 import org.skep.control.LocalTasks;
 import org.skep.control.Logs;
 import org.skep.control.Nodes;
-import org.skep.control.Plugins;
 import org.skep.control.Registries;
 import org.skep.control.ServiceChanges;
+import org.skep.control.SwarmPlugins;
 import org.skep.control.TaskAccess;
 import org.skep.control.Tasks;
 import org.skep.control.Upgrades;
@@ -73,7 +73,7 @@ public class StubControl implements Control {
     }
 
     @Override
-    public Plugins plugins() {
+    public SwarmPlugins plugins() {
         throw new AssertionError("plugins was not expected");
     }
 

@@ -10,7 +10,7 @@ import org.skep.api.SkepException;
 import org.skep.api.node.Endpoint;
 import org.skep.api.node.NodeIdentity;
 import org.skep.protocol.session.SessionMetadata;
-import org.skep.rpc.Caller;
+import org.skep.rpc.RpcCaller;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +49,7 @@ public final class SessionHeaderInterceptor implements ServerInterceptor {
     }
 
     /** Returns the peer of the current call. */
-    public static SessionPeer peer(Caller caller) {
+    public static SessionPeer peer(RpcCaller caller) {
         String host = caller.address().isEmpty()
                 ? ""
                 : Endpoint.parse(caller.address(), Endpoint.MANAGER_PORT).host();
@@ -74,7 +74,7 @@ public final class SessionHeaderInterceptor implements ServerInterceptor {
     }
 
     private static String caller() {
-        return Caller.current().identity().map(NodeIdentity::nodeId).orElse("?");
+        return RpcCaller.current().identity().map(NodeIdentity::nodeId).orElse("?");
     }
 
     private static String truncate(String reported) {

@@ -9,7 +9,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.protocol.image.ImageCopiesGrpc;
 import org.skep.protocol.image.TakeBlobsRequest;
 import org.skep.protocol.image.TakeBlobsResponse;
-import org.skep.rpc.Caller;
+import org.skep.rpc.RpcCaller;
 
 /** The gRPC service through which another manager replicates the blobs of an image to this manager. */
 @Component(service = BindableService.class)
@@ -25,7 +25,7 @@ public final class ImageCopiesService extends ImageCopiesGrpc.ImageCopiesImplBas
     @Override
     public void take(TakeBlobsRequest request, StreamObserver<TakeBlobsResponse> responses) {
         try {
-            store.take(request, Caller.current().identity().orElseThrow().nodeId());
+            store.take(request, RpcCaller.current().identity().orElseThrow().nodeId());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             responses.onError(Status.CANCELLED.asRuntimeException());

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.api.node.Endpoint;
 import org.skep.api.node.NodeAddresses;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.node.state.AddressConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +51,7 @@ public final class AddressResolver {
      * @param remote the manager to join; if several addresses qualify, the one that routes to the manager is used
      * @throws SkepException {@code INVALID_ADDRESS}, with the available addresses in the hint
      */
-    public AddressConfig choose(Swarm.Addresses options, Optional<Endpoint> remote) {
+    public AddressConfig choose(SwarmLifecycle.Addresses options, Optional<Endpoint> remote) {
         Endpoint listen = Endpoint.parse(options.listen().orElse(defaultListenAddress), Endpoint.MANAGER_PORT);
         checkPort(listen);
         String bindAddress = resolveListenHost(listen.host());

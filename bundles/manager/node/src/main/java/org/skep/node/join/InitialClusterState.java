@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.skep.api.network.PredefinedNetworks;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.node.state.NodeRecord;
 import org.skep.pki.NodeKeys;
 import org.skep.pki.UnlockKey;
@@ -36,7 +36,7 @@ import org.skep.protocol.NodeStatus;
 public record InitialClusterState(
         NodeRecord self,
         String hostname,
-        Swarm.Creation initOptions,
+        SwarmLifecycle.Creation initOptions,
         NodeKeys.Founded keys,
         Optional<UnlockKey> unlockKey) {
 

@@ -2,7 +2,7 @@ package org.skep.node.join;
 
 import org.skep.api.SkepException;
 import org.skep.control.ClusterLimits;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.protocol.ClusterDefaults;
 
 /** Validates the options of {@code swarm init}. */
@@ -14,7 +14,7 @@ final class SwarmInitValidator {
     private SwarmInitValidator() {}
 
     /** @throws SkepException {@code INVALID_ARGUMENT}, naming the invalid value */
-    static void check(Swarm.Creation initOptions) {
+    static void check(SwarmLifecycle.Creation initOptions) {
         int port = initOptions.dataPathPort();
         if (port != 0 && (port < MIN_DATA_PATH_PORT || port > MAX_DATA_PATH_PORT)) {
             throw invalid(

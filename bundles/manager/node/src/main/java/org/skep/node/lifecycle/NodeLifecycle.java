@@ -15,7 +15,7 @@ import org.skep.api.SkepException;
 import org.skep.api.node.KnownManagers;
 import org.skep.api.node.ManagerStart;
 import org.skep.api.node.NodeIdentity;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.node.address.AddressResolver;
 import org.skep.node.state.AddressConfig;
 import org.skep.node.state.NodeRecord;
@@ -234,7 +234,7 @@ public final class NodeLifecycle {
      *
      * @return the ID of this node
      */
-    public String forceNewCluster(Swarm.Addresses requested) {
+    public String forceNewCluster(SwarmLifecycle.Addresses requested) {
         NodeRecord node = requireMember();
         if (locked) {
             throw SkepException.state(
@@ -250,7 +250,7 @@ public final class NodeLifecycle {
                     "run the command on a node that was a manager of the swarm");
         }
         // Keep the current addresses if the user specified none (Addresses.CHOSEN).
-        AddressConfig config = requested.equals(Swarm.Addresses.CHOSEN)
+        AddressConfig config = requested.equals(SwarmLifecycle.Addresses.CHOSEN)
                 ? node.addresses()
                 : addressResolver.choose(requested, Optional.empty());
         forceNewClusterOperation.begin(node, config);

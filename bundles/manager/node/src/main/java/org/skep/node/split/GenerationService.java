@@ -7,7 +7,7 @@ import org.skep.protocol.generation.GenerationsGrpc;
 import org.skep.protocol.generation.GetGenerationRequest;
 import org.skep.protocol.generation.SignedGeneration;
 import org.skep.protocol.generation.SupersedeResponse;
-import org.skep.rpc.Caller;
+import org.skep.rpc.RpcCaller;
 import org.skep.store.generation.GenerationReport;
 
 /** The manager's side of the {@code Generations} gRPC service. */
@@ -26,7 +26,7 @@ final class GenerationService extends GenerationsGrpc.GenerationsImplBase {
 
     @Override
     public void getGeneration(GetGenerationRequest request, StreamObserver<SignedGeneration> responses) {
-        conditions.record(Caller.current().identity().orElseThrow().nodeId(), request.getKeptState());
+        conditions.record(RpcCaller.current().identity().orElseThrow().nodeId(), request.getKeptState());
         responses.onNext(own().signed());
         responses.onCompleted();
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.SkepException;
 import org.skep.api.node.Endpoint;
-import org.skep.control.Swarm.Addresses;
+import org.skep.control.SwarmLifecycle.Addresses;
 import org.skep.node.FakeNetwork;
 import org.skep.node.state.AddressConfig;
 

@@ -15,8 +15,8 @@ import org.skep.protocol.TaskState;
 import org.skep.scheduler.strategy.StrategyAdapter;
 import org.skep.scheduler.strategy.StrategyException;
 import org.skep.store.View;
-import org.skep.store.placement.NodeInfo;
 import org.skep.store.placement.NodeRequirements;
+import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
 
 /** All nodes and their assigned tasks, updated incrementally. */
@@ -25,7 +25,7 @@ public final class NodeIndex {
     /** Enough for the distinct node requirements that a swarm's services typically have at one time. */
     private static final int MAX_POOLS = 32;
 
-    private final Map<String, NodeInfo> nodes = new HashMap<>();
+    private final Map<String, PlacementNode> nodes = new HashMap<>();
     private final Map<String, Task> assignedTasks = new HashMap<>();
     private final Map<PoolKey, NodePool> pools = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -38,26 +38,26 @@ public final class NodeIndex {
         return index;
     }
 
-    public Collection<NodeInfo> all() {
-        return nodes.values().stream().filter(NodeInfo::isKnown).toList();
+    public Collection<PlacementNode> all() {
+        return nodes.values().stream().filter(PlacementNode::isKnown).toList();
     }
 
-    public Optional<NodeInfo> get(String nodeId) {
-        return Optional.ofNullable(nodes.get(nodeId)).filter(NodeInfo::isKnown);
+    public Optional<PlacementNode> get(String nodeId) {
+        return Optional.ofNullable(nodes.get(nodeId)).filter(PlacementNode::isKnown);
     }
 
-    private NodeInfo info(String nodeId) {
-        return nodes.computeIfAbsent(nodeId, NodeInfo::new);
+    private PlacementNode info(String nodeId) {
+        return nodes.computeIfAbsent(nodeId, PlacementNode::new);
     }
 
     public void put(Node node) {
-        NodeInfo info = info(node.getId());
+        PlacementNode info = info(node.getId());
         info.setNode(node);
         updatePools(pool -> pool.update(info));
     }
 
     public void removeNode(String id) {
-        NodeInfo info = info(id);
+        PlacementNode info = info(id);
         info.setNode(null);
         updatePools(pool -> pool.update(info));
         removeIfUnused(info);
@@ -73,7 +73,7 @@ public final class NodeIndex {
         removeTask(task.getId());
         if (countsOnNode(task)) {
             assignedTasks.put(task.getId(), task);
-            NodeInfo info = info(task.getNodeId());
+            PlacementNode info = info(task.getNodeId());
             recount(info, task, () -> info.add(task));
         }
     }
@@ -81,21 +81,21 @@ public final class NodeIndex {
     public void removeTask(String id) {
         Task task = assignedTasks.remove(id);
         if (task != null) {
-            NodeInfo info = info(task.getNodeId());
+            PlacementNode info = info(task.getNodeId());
             recount(info, task, () -> info.remove(task));
             removeIfUnused(info);
         }
     }
 
     /** Runs a change to the node's tasks, and updates the node in every pool. */
-    private void recount(NodeInfo info, Task task, Runnable change) {
+    private void recount(PlacementNode info, Task task, Runnable change) {
         String serviceId = task.getServiceId();
         int previousCount = info.active(serviceId);
         change.run();
         updatePools(pool -> pool.recount(info, serviceId, previousCount));
     }
 
-    private void removeIfUnused(NodeInfo info) {
+    private void removeIfUnused(PlacementNode info) {
         if (!info.isKnown() && info.isEmpty()) {
             nodes.remove(info.nodeId());
         }
@@ -105,7 +105,7 @@ public final class NodeIndex {
     private static boolean countsOnNode(Task task) {
         return !task.getNodeId().isEmpty()
                 && task.getStatus().getState().getNumber() >= TaskState.ASSIGNED_VALUE
-                && (NodeInfo.active(task) || NodeInfo.holdsResources(task));
+                && (PlacementNode.active(task) || PlacementNode.holdsResources(task));
     }
 
     /**
@@ -114,8 +114,8 @@ public final class NodeIndex {
      */
     private static boolean hasSameLoad(Task before, Task after) {
         return after.getNodeId().equals(before.getNodeId())
-                && NodeInfo.active(after) == NodeInfo.active(before)
-                && NodeInfo.holdsResources(after) == NodeInfo.holdsResources(before)
+                && PlacementNode.active(after) == PlacementNode.active(before)
+                && PlacementNode.holdsResources(after) == PlacementNode.holdsResources(before)
                 && after.getAssignedGenericResourcesList().equals(before.getAssignedGenericResourcesList());
     }
 
@@ -161,6 +161,10 @@ public final class NodeIndex {
     /** Lists the contents in sorted order, so that equal indexes have equal strings. */
     @Override
     public String toString() {
-        return nodes.values().stream().map(NodeInfo::toString).sorted().toList().toString();
+        return nodes.values().stream()
+                .map(PlacementNode::toString)
+                .sorted()
+                .toList()
+                .toString();
     }
 }

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.skep.scheduler.strategy.StrategyAdapter;
 import org.skep.store.placement.NodeFilter;
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
 
 /**
@@ -20,14 +20,14 @@ public final class NodePool {
 
     private final TaskRequirements requirements;
     private final StrategyAdapter strategy;
-    private final Map<NodeInfo, RankedNode> rankedNodes = new HashMap<>();
+    private final Map<PlacementNode, RankedNode> rankedNodes = new HashMap<>();
     private final TreeSet<RankedNode> nodesInRankOrder = new TreeSet<>();
     private final Map<String, TaskCountIndex> taskCountsByService = new HashMap<>();
     private int modCount;
 
-    private record RankedNode(double rank, NodeInfo node) implements Comparable<RankedNode> {
+    private record RankedNode(double rank, PlacementNode node) implements Comparable<RankedNode> {
 
-        static RankedNode of(NodeInfo node, StrategyAdapter strategy) {
+        static RankedNode of(PlacementNode node, StrategyAdapter strategy) {
             return new RankedNode(strategy.rank(node), node);
         }
 
@@ -50,7 +50,7 @@ public final class NodePool {
     }
 
     /** Adds, re-ranks or removes a node that is new or has changed. */
-    void update(NodeInfo node) {
+    void update(PlacementNode node) {
         if (NodeFilter.isSuitable(node, requirements)) {
             boolean added = !rankedNodes.containsKey(node);
             rank(node);
@@ -62,7 +62,7 @@ public final class NodePool {
         }
     }
 
-    private void rank(NodeInfo node) {
+    private void rank(PlacementNode node) {
         RankedNode current = RankedNode.of(node, strategy);
         RankedNode before = rankedNodes.put(node, current);
         if (!current.equals(before)) {
@@ -74,7 +74,7 @@ public final class NodePool {
         }
     }
 
-    private void remove(NodeInfo node) {
+    private void remove(PlacementNode node) {
         RankedNode ranked = rankedNodes.remove(node);
         if (ranked != null) {
             nodesInRankOrder.remove(ranked);
@@ -88,14 +88,14 @@ public final class NodePool {
      *
      * @param before the node's previous number of tasks of the service
      */
-    void recount(NodeInfo node, String serviceId, int before) {
+    void recount(PlacementNode node, String serviceId, int before) {
         if (rankedNodes.containsKey(node)) {
             rank(node);
             updateTaskCount(node, serviceId, before, node.active(serviceId));
         }
     }
 
-    private void updateTaskCount(NodeInfo node, String serviceId, int oldCount, int newCount) {
+    private void updateTaskCount(PlacementNode node, String serviceId, int oldCount, int newCount) {
         if (oldCount != newCount && strategy.spreads()) {
             taskCountsByService
                     .computeIfAbsent(serviceId, s -> new TaskCountIndex())
@@ -105,7 +105,7 @@ public final class NodePool {
         }
     }
 
-    public boolean contains(NodeInfo node) {
+    public boolean contains(PlacementNode node) {
         return rankedNodes.containsKey(node);
     }
 
@@ -118,11 +118,11 @@ public final class NodePool {
     }
 
     /** Iterates over the nodes in rank order. If the order changes, the iterator continues from its last position. */
-    public Iterator<NodeInfo> inOrder() {
+    public Iterator<PlacementNode> inOrder() {
         return new Cursor();
     }
 
-    private final class Cursor implements Iterator<NodeInfo> {
+    private final class Cursor implements Iterator<PlacementNode> {
 
         private Iterator<RankedNode> remaining = nodesInRankOrder.iterator();
         private RankedNode last;
@@ -140,7 +140,7 @@ public final class NodePool {
         }
 
         @Override
-        public NodeInfo next() {
+        public PlacementNode next() {
             last = remaining.next();
             return last.node();
         }

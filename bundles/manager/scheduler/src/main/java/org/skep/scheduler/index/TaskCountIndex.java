@@ -6,17 +6,17 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 
 /** Groups the nodes of a pool by their number of tasks of one service. Nodes with no such task are not stored. */
 public final class TaskCountIndex {
 
-    private final NavigableMap<Integer, Set<NodeInfo>> nodesByCount = new TreeMap<>();
+    private final NavigableMap<Integer, Set<PlacementNode>> nodesByCount = new TreeMap<>();
     private int nodeCount;
 
-    void move(NodeInfo node, int oldCount, int newCount) {
+    void move(PlacementNode node, int oldCount, int newCount) {
         if (oldCount > 0) {
-            Set<NodeInfo> oldBucket = nodesByCount.get(oldCount);
+            Set<PlacementNode> oldBucket = nodesByCount.get(oldCount);
             oldBucket.remove(node);
             if (oldBucket.isEmpty()) {
                 nodesByCount.remove(oldCount);
@@ -40,7 +40,7 @@ public final class TaskCountIndex {
         return nodeCount == 0;
     }
 
-    public Set<NodeInfo> nodesWith(int count) {
+    public Set<PlacementNode> nodesWith(int count) {
         return nodesByCount.getOrDefault(count, Set.of());
     }
 
@@ -52,8 +52,8 @@ public final class TaskCountIndex {
     @Override
     public String toString() {
         Map<Integer, List<String>> sorted = new TreeMap<>();
-        nodesByCount.forEach((count, bucket) ->
-                sorted.put(count, bucket.stream().map(NodeInfo::nodeId).sorted().toList()));
+        nodesByCount.forEach((count, bucket) -> sorted.put(
+                count, bucket.stream().map(PlacementNode::nodeId).sorted().toList()));
         return sorted.toString();
     }
 }

@@ -19,7 +19,7 @@ import org.skep.scheduler.index.RecentFailures;
 import org.skep.scheduler.selection.VolumeAffinity;
 import org.skep.store.View;
 import org.skep.store.placement.NodeFilter;
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
 
 /**
@@ -52,7 +52,7 @@ public final class PlacementSimulation {
     private void addMovable(Service service, View view) {
         Map<Long, List<Task>> slots = new TreeMap<>();
         for (Task task : view.tasks().ofService(service.getId())) {
-            if (NodeInfo.active(task)) {
+            if (PlacementNode.active(task)) {
                 slots.computeIfAbsent(task.getSlot(), slot -> new ArrayList<>()).add(task);
             }
         }
@@ -84,7 +84,7 @@ public final class PlacementSimulation {
     }
 
     private static boolean isOn(String nodeId, Task task) {
-        return task.getNodeId().equals(nodeId) && NodeInfo.holdsResources(task);
+        return task.getNodeId().equals(nodeId) && PlacementNode.holdsResources(task);
     }
 
     private static boolean mayMove(Task task, Service service, View view) {
@@ -113,22 +113,22 @@ public final class PlacementSimulation {
         return serviceRequirements.values();
     }
 
-    Collection<NodeInfo> nodes() {
+    Collection<PlacementNode> nodes() {
         return index.all();
     }
 
-    boolean hasMovableTask(TaskRequirements service, NodeInfo node) {
+    boolean hasMovableTask(TaskRequirements service, PlacementNode node) {
         return movableByServiceAndNode.get(service.serviceId()).containsKey(node.nodeId());
     }
 
     /** Returns whether the node can take a task of the service and is not faulty for it. */
-    boolean canAccept(TaskRequirements service, NodeInfo node) {
+    boolean canAccept(TaskRequirements service, PlacementNode node) {
         return NodeFilter.findRejecting(node, service).isEmpty()
                 && !failures.faultyNodes(service.key()).containsKey(node.nodeId());
     }
 
     /** Moves one task of the service. Each task moves at most once. */
-    void move(TaskRequirements service, NodeInfo from, NodeInfo to) {
+    void move(TaskRequirements service, PlacementNode from, PlacementNode to) {
         Map<String, Deque<Task>> byNode = movableByServiceAndNode.get(service.serviceId());
         Task task = byNode.get(from.nodeId()).poll();
         if (byNode.get(from.nodeId()).isEmpty()) {

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.skep.api.scheduling.PlacementStrategy;
 import org.skep.scheduler.strategy.StrategyAdapter;
 import org.skep.scheduler.strategy.StrategyRegistry;
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.SpreadLabel;
 import org.skep.store.placement.TaskRequirements;
 
@@ -22,8 +22,8 @@ import org.skep.store.placement.TaskRequirements;
  */
 public final class RebalancePlanner {
 
-    private static final Comparator<NodeInfo> EMPTIEST_FIRST =
-            Comparator.comparingInt(NodeInfo::activeTasks).thenComparing(NodeInfo::nodeId);
+    private static final Comparator<PlacementNode> EMPTIEST_FIRST =
+            Comparator.comparingInt(PlacementNode::activeTasks).thenComparing(PlacementNode::nodeId);
 
     private final PlacementSimulation simulation;
     private final StrategyRegistry strategies;
@@ -52,11 +52,11 @@ public final class RebalancePlanner {
                 > movesBeforePass); // Repeat, because a move may have freed capacity for other tasks.
     }
 
-    private void balanceService(Collection<NodeInfo> nodes, List<SpreadLabel> labels, TaskRequirements service) {
+    private void balanceService(Collection<PlacementNode> nodes, List<SpreadLabel> labels, TaskRequirements service) {
         boolean uneven = true;
         while (uneven) {
-            NodeInfo from = fullest(nodes, labels, service);
-            NodeInfo to = emptiest(nodes, labels, service);
+            PlacementNode from = fullest(nodes, labels, service);
+            PlacementNode to = emptiest(nodes, labels, service);
             uneven = from != null && to != null && imbalance(from, to, nodes, labels, service) > 1;
             if (uneven) {
                 simulation.move(service, from, to);
@@ -69,9 +69,9 @@ public final class RebalancePlanner {
     }
 
     private long imbalance(
-            NodeInfo from,
-            NodeInfo to,
-            Collection<NodeInfo> nodes,
+            PlacementNode from,
+            PlacementNode to,
+            Collection<PlacementNode> nodes,
             List<SpreadLabel> labels,
             TaskRequirements service) {
         if (labels.isEmpty()) {
@@ -82,7 +82,7 @@ public final class RebalancePlanner {
     }
 
     /** Returns the node to move a task of the service from. */
-    private NodeInfo fullest(Collection<NodeInfo> nodes, List<SpreadLabel> labels, TaskRequirements service) {
+    private PlacementNode fullest(Collection<PlacementNode> nodes, List<SpreadLabel> labels, TaskRequirements service) {
         return findFirst(
                 nodes,
                 labels,
@@ -93,12 +93,13 @@ public final class RebalancePlanner {
     }
 
     /** Returns the node to move a task of the service to. */
-    private NodeInfo emptiest(Collection<NodeInfo> nodes, List<SpreadLabel> labels, TaskRequirements service) {
+    private PlacementNode emptiest(
+            Collection<PlacementNode> nodes, List<SpreadLabel> labels, TaskRequirements service) {
         return findFirst(nodes, labels, service, byTasks(service), 1, node -> simulation.canAccept(service, node));
     }
 
-    private static Comparator<NodeInfo> byTasks(TaskRequirements service) {
-        return Comparator.<NodeInfo>comparingInt(node -> node.active(service.serviceId()))
+    private static Comparator<PlacementNode> byTasks(TaskRequirements service) {
+        return Comparator.<PlacementNode>comparingInt(node -> node.active(service.serviceId()))
                 .thenComparing(EMPTIEST_FIRST);
     }
 
@@ -108,13 +109,13 @@ public final class RebalancePlanner {
      *
      * @param sign 1 to search the branches with the fewest tasks first, -1 for the most tasks first
      */
-    private static NodeInfo findFirst(
-            Collection<NodeInfo> nodes,
+    private static PlacementNode findFirst(
+            Collection<PlacementNode> nodes,
             List<SpreadLabel> labels,
             TaskRequirements service,
-            Comparator<NodeInfo> order,
+            Comparator<PlacementNode> order,
             int sign,
-            Predicate<NodeInfo> condition) {
+            Predicate<PlacementNode> condition) {
         if (labels.isEmpty()) {
             return findFirst(nodes, order, condition);
         }
@@ -130,10 +131,10 @@ public final class RebalancePlanner {
      * Returns the first node in the given order that meets the condition, or null. The condition is expensive, so it is
      * evaluated only for nodes that sort before the best node so far.
      */
-    private static NodeInfo findFirst(
-            Collection<NodeInfo> nodes, Comparator<NodeInfo> order, Predicate<NodeInfo> condition) {
-        NodeInfo best = null;
-        for (NodeInfo node : nodes) {
+    private static PlacementNode findFirst(
+            Collection<PlacementNode> nodes, Comparator<PlacementNode> order, Predicate<PlacementNode> condition) {
+        PlacementNode best = null;
+        for (PlacementNode node : nodes) {
             if ((best == null || order.compare(node, best) < 0) && condition.test(node)) {
                 best = node;
             }
@@ -141,21 +142,22 @@ public final class RebalancePlanner {
         return best;
     }
 
-    private static Collection<List<NodeInfo>> splitByFirstLabel(Collection<NodeInfo> nodes, List<SpreadLabel> labels) {
+    private static Collection<List<PlacementNode>> splitByFirstLabel(
+            Collection<PlacementNode> nodes, List<SpreadLabel> labels) {
         return nodes.stream()
                 .collect(Collectors.groupingBy(node -> labels.get(0).valueOn(node.node())))
                 .values();
     }
 
-    private static Collection<NodeInfo> sameBranch(
-            NodeInfo node, Collection<NodeInfo> nodes, List<SpreadLabel> labels) {
+    private static Collection<PlacementNode> sameBranch(
+            PlacementNode node, Collection<PlacementNode> nodes, List<SpreadLabel> labels) {
         String value = labels.get(0).valueOn(node.node());
         return nodes.stream()
                 .filter(other -> labels.get(0).valueOn(other.node()).equals(value))
                 .toList();
     }
 
-    private static long countTasks(Collection<NodeInfo> nodes, TaskRequirements service) {
+    private static long countTasks(Collection<PlacementNode> nodes, TaskRequirements service) {
         return nodes.stream()
                 .mapToLong(node -> node.active(service.serviceId()))
                 .sum();
@@ -167,9 +169,9 @@ public final class RebalancePlanner {
 
     /** Evens out the total number of tasks per node by moving tasks of the given services. */
     private void balanceNodes(List<TaskRequirements> services) {
-        Collection<NodeInfo> nodes = simulation.nodes();
-        Set<NodeInfo> nodesWithoutMove = new HashSet<>();
-        for (NodeInfo from = fullest(nodes, nodesWithoutMove);
+        Collection<PlacementNode> nodes = simulation.nodes();
+        Set<PlacementNode> nodesWithoutMove = new HashSet<>();
+        for (PlacementNode from = fullest(nodes, nodesWithoutMove);
                 isOverloaded(from, nodes);
                 from = fullest(nodes, nodesWithoutMove)) {
             if (!moveOneTask(from, nodes, services)) {
@@ -178,21 +180,21 @@ public final class RebalancePlanner {
         }
     }
 
-    private static boolean isOverloaded(NodeInfo node, Collection<NodeInfo> nodes) {
-        NodeInfo emptiest = findFirst(nodes, EMPTIEST_FIRST, other -> NodeInfo.isAvailable(other.node()));
+    private static boolean isOverloaded(PlacementNode node, Collection<PlacementNode> nodes) {
+        PlacementNode emptiest = findFirst(nodes, EMPTIEST_FIRST, other -> PlacementNode.isAvailable(other.node()));
         return node != null && emptiest != null && node.activeTasks() - emptiest.activeTasks() > 1;
     }
 
-    private static NodeInfo fullest(Collection<NodeInfo> nodes, Set<NodeInfo> nodesWithoutMove) {
+    private static PlacementNode fullest(Collection<PlacementNode> nodes, Set<PlacementNode> nodesWithoutMove) {
         return findFirst(nodes, EMPTIEST_FIRST.reversed(), node -> !nodesWithoutMove.contains(node));
     }
 
     /** @return whether a task was moved to a node with at least two fewer tasks */
-    private boolean moveOneTask(NodeInfo from, Collection<NodeInfo> nodes, List<TaskRequirements> services) {
+    private boolean moveOneTask(PlacementNode from, Collection<PlacementNode> nodes, List<TaskRequirements> services) {
         List<TaskRequirements> movableServices = services.stream()
                 .filter(service -> simulation.hasMovableTask(service, from))
                 .toList();
-        NodeInfo to = findFirst(nodes, EMPTIEST_FIRST, node -> movableServices.stream()
+        PlacementNode to = findFirst(nodes, EMPTIEST_FIRST, node -> movableServices.stream()
                 .anyMatch(service -> improvesBalance(from, node, service)));
         if (to == null) {
             return false;
@@ -204,7 +206,7 @@ public final class RebalancePlanner {
         return true;
     }
 
-    private boolean improvesBalance(NodeInfo from, NodeInfo to, TaskRequirements service) {
+    private boolean improvesBalance(PlacementNode from, PlacementNode to, TaskRequirements service) {
         return to.activeTasks() <= from.activeTasks() - 2
                 && to.active(service.serviceId()) < from.active(service.serviceId())
                 && service.spreadLabels().stream()

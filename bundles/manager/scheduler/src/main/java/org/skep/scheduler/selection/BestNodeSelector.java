@@ -3,7 +3,7 @@ package org.skep.scheduler.selection;
 import java.util.Iterator;
 import java.util.PriorityQueue;
 import org.skep.store.placement.NodeFilter;
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
 
 /**
@@ -17,7 +17,7 @@ public final class BestNodeSelector implements NodeSelector {
     private final Iterator<NodeScore> unused;
     private final PriorityQueue<NodeScore> used = new PriorityQueue<>();
     private NodeScore firstUnused;
-    private NodeInfo lastSelected;
+    private PlacementNode lastSelected;
 
     /** @param unused the suitable nodes, best first */
     public BestNodeSelector(TaskRequirements requirements, NodeScorer scorer, Iterator<NodeScore> unused) {
@@ -27,7 +27,7 @@ public final class BestNodeSelector implements NodeSelector {
     }
 
     @Override
-    public NodeInfo next() {
+    public PlacementNode next() {
         if (lastSelected != null) {
             used.add(scorer.score(lastSelected));
         }

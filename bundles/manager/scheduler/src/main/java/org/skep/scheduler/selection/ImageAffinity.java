@@ -8,7 +8,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.store.View;
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 
 /** Finds the nodes that lack a task's image. */
 public record ImageAffinity(View view, NodeIndex index) {
@@ -19,7 +19,7 @@ public record ImageAffinity(View view, NodeIndex index) {
      *
      * @param failedNodeIds the nodes that recently failed to pull the image
      */
-    public List<NodeInfo> nodesWithoutImage(Task task, Set<String> failedNodeIds) {
+    public List<PlacementNode> nodesWithoutImage(Task task, Set<String> failedNodeIds) {
         String image = shortName(task);
         Set<String> startedOn = view.tasks().ofService(task.getServiceId()).stream()
                 .filter(other ->
@@ -28,7 +28,7 @@ public record ImageAffinity(View view, NodeIndex index) {
                 .map(Task::getNodeId)
                 .filter(nodeId -> !failedNodeIds.contains(nodeId))
                 .collect(Collectors.toSet());
-        List<NodeInfo> without = index.all().stream()
+        List<PlacementNode> without = index.all().stream()
                 .filter(node -> !startedOn.contains(node.nodeId())
                         && !node.node().getDescription().getLocalImagesList().contains(image))
                 .toList();
@@ -36,7 +36,7 @@ public record ImageAffinity(View view, NodeIndex index) {
     }
 
     /** Returns the nodes that the drain or the update in progress has not prepared for the task. */
-    public List<NodeInfo> nodesWithoutPull(Task task) {
+    public List<PlacementNode> nodesWithoutPull(Task task) {
         Set<String> pulled = view.services()
                 .get(task.getServiceId())
                 .filter(service -> service.getSpecVersion().equals(task.getSpecVersion()))

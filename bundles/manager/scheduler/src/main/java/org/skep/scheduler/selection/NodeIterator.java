@@ -8,7 +8,7 @@ import java.util.NoSuchElementException;
 import java.util.Set;
 import org.skep.scheduler.index.NodePool;
 import org.skep.scheduler.index.TaskCountIndex;
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 
 /**
  * Iterates over a pool in order of preference for one group of tasks: by the number of the service's tasks, then by
@@ -24,7 +24,7 @@ public final class NodeIterator implements Iterator<NodeScore> {
 
     private final NodePool pool;
     private final NodeScorer scorer;
-    private final Set<NodeInfo> returned = new HashSet<>();
+    private final Set<PlacementNode> returned = new HashSet<>();
 
     private int currentTaskCount = -1;
     /**
@@ -33,10 +33,10 @@ public final class NodeIterator implements Iterator<NodeScore> {
      */
     private int remaining;
 
-    private Iterator<NodeInfo> nodes = List.<NodeInfo>of().iterator();
+    private Iterator<PlacementNode> nodes = List.<PlacementNode>of().iterator();
 
     /** Null until all nodes that are not faulty have been returned. */
-    private Iterator<NodeInfo> faultyNodes;
+    private Iterator<PlacementNode> faultyNodes;
 
     private NodeScore next;
 
@@ -66,7 +66,7 @@ public final class NodeIterator implements Iterator<NodeScore> {
     private NodeScore find() {
         while (faultyNodes == null) {
             while (remaining > 0 && nodes.hasNext()) {
-                NodeInfo node = nodes.next();
+                PlacementNode node = nodes.next();
                 if (scorer.serviceTaskCount(node) == currentTaskCount && !returned.contains(node)) {
                     remaining--;
                     if (scorer.failureCount(node) == 0) {
@@ -98,7 +98,7 @@ public final class NodeIterator implements Iterator<NodeScore> {
                 : pool.inOrder();
     }
 
-    private Iterator<NodeInfo> sorted(Collection<NodeInfo> unsorted) {
+    private Iterator<PlacementNode> sorted(Collection<PlacementNode> unsorted) {
         List<NodeScore> scores = unsorted.stream().map(scorer::score).sorted().toList();
         return scores.stream().map(NodeScore::node).iterator();
     }

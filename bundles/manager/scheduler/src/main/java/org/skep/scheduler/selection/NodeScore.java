@@ -1,7 +1,7 @@
 package org.skep.scheduler.selection;
 
 import java.util.Comparator;
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 
 /**
  * A node's current score for one group of tasks. The best score sorts first.
@@ -9,7 +9,7 @@ import org.skep.store.placement.NodeInfo;
  * @param failureCount the group's recent failures on the node; 0 below the faulty threshold
  * @param serviceTaskCount the node's number of tasks of the service; 0 if the strategy does not spread
  */
-public record NodeScore(int failureCount, int serviceTaskCount, double rank, NodeInfo node)
+public record NodeScore(int failureCount, int serviceTaskCount, double rank, PlacementNode node)
         implements Comparable<NodeScore> {
 
     private static final Comparator<NodeScore> BEST_FIRST = Comparator.comparingInt(NodeScore::failureCount)

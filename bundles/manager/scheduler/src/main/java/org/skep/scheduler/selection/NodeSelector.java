@@ -1,6 +1,6 @@
 package org.skep.scheduler.selection;
 
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 
 /** Selects a node for each task of a group in turn. */
 public interface NodeSelector {
@@ -11,5 +11,5 @@ public interface NodeSelector {
      * @return null if no node has capacity
      * @throws StrategyException if the strategy fails
      */
-    NodeInfo next();
+    PlacementNode next();
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.stream.Collectors;
 import org.skep.store.placement.NodeFilter;
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.SpreadLabel;
 import org.skep.store.placement.TaskRequirements;
 
@@ -36,8 +36,11 @@ public final class SpreadTree implements NodeSelector {
     }
 
     private SpreadTree(
-            Collection<NodeInfo> nodes, List<SpreadLabel> labels, TaskRequirements requirements, NodeScorer scorer) {
-        Map<String, List<NodeInfo>> byValue = nodes.stream()
+            Collection<PlacementNode> nodes,
+            List<SpreadLabel> labels,
+            TaskRequirements requirements,
+            NodeScorer scorer) {
+        Map<String, List<PlacementNode>> byValue = nodes.stream()
                 .collect(Collectors.groupingBy(node -> labels.get(0).valueOn(node.node())));
         byValue.forEach((value, branchNodes) -> branches.add(new Branch(
                 value,
@@ -52,7 +55,10 @@ public final class SpreadTree implements NodeSelector {
      *     total
      */
     public static NodeSelector create(
-            Collection<NodeInfo> nodes, List<SpreadLabel> labels, TaskRequirements requirements, NodeScorer scorer) {
+            Collection<PlacementNode> nodes,
+            List<SpreadLabel> labels,
+            TaskRequirements requirements,
+            NodeScorer scorer) {
         if (!labels.isEmpty()) {
             return new SpreadTree(nodes, labels, requirements, scorer);
         }
@@ -64,16 +70,16 @@ public final class SpreadTree implements NodeSelector {
         return new BestNodeSelector(requirements, scorer, suitable.iterator());
     }
 
-    private static long taskCount(List<NodeInfo> nodes, TaskRequirements requirements) {
+    private static long taskCount(List<PlacementNode> nodes, TaskRequirements requirements) {
         return nodes.stream()
                 .mapToLong(node -> node.active(requirements.serviceId()))
                 .sum();
     }
 
     @Override
-    public NodeInfo next() {
+    public PlacementNode next() {
         for (Branch branch = branches.poll(); branch != null; branch = branches.poll()) {
-            NodeInfo node = branch.nodes.next();
+            PlacementNode node = branch.nodes.next();
             if (node != null) {
                 branch.taskCount++;
                 branches.add(branch);

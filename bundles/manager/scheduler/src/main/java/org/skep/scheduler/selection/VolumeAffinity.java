@@ -13,8 +13,8 @@ import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.store.View;
 import org.skep.store.placement.NodeFilter;
-import org.skep.store.placement.NodeInfo;
 import org.skep.store.placement.NodeRequirements;
+import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
 
 /** Schedules a replacement task on the node that holds the data of its local volumes. */
@@ -53,7 +53,7 @@ public record VolumeAffinity(View view, NodeIndex index, RecentFailures failures
      * keep failing there, because every other node lacks the data. The exception is a faulty node on which none of the
      * slot's tasks ever started, because no data was written there.
      */
-    public Optional<NodeInfo> findPreviousNode(Task task, TaskRequirements requirements) {
+    public Optional<PlacementNode> findPreviousNode(Task task, TaskRequirements requirements) {
         return findPreviousTask(task)
                 .filter(previous -> !failures.faultyNodes(requirements.key()).containsKey(previous.getNodeId())
                         || otherSlotTasks(task).anyMatch(other -> hasStarted(other, previous.getNodeId())))
@@ -84,10 +84,10 @@ public record VolumeAffinity(View view, NodeIndex index, RecentFailures failures
      * Returns whether the node can take the task. Resources that the previous task still holds count as free, because
      * they are released before the new task starts.
      */
-    private static boolean canTake(NodeInfo node, TaskRequirements requirements, Task previous) {
+    private static boolean canTake(PlacementNode node, TaskRequirements requirements, Task previous) {
         return NodeFilter.findRejecting(node, requirements).isEmpty()
-                || !NodeInfo.active(previous)
-                        && NodeInfo.holdsResources(previous)
+                || !PlacementNode.active(previous)
+                        && PlacementNode.holdsResources(previous)
                         && requirements.reservations().getGenericCount() == 0
                         && node.fitsWithout(previous, requirements);
     }

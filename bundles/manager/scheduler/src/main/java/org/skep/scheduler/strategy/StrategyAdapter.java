@@ -1,7 +1,7 @@
 package org.skep.scheduler.strategy;
 
 import org.skep.api.scheduling.PlacementStrategy;
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 
 /**
  * Wraps a placement strategy, which may come from a plug-in, and converts its failures to {@link StrategyException}.
@@ -11,7 +11,7 @@ import org.skep.store.placement.NodeInfo;
 public record StrategyAdapter(String name, PlacementStrategy strategy, boolean spreads) {
 
     /** @throws StrategyException if the strategy throws or returns NaN */
-    public double rank(NodeInfo node) {
+    public double rank(PlacementNode node) {
         double rank;
         try {
             rank = strategy.rank(node);
@@ -31,7 +31,7 @@ public record StrategyAdapter(String name, PlacementStrategy strategy, boolean s
      * Returns the node's number of tasks of the service, which takes precedence over its rank. Always 0 if the strategy
      * does not spread.
      */
-    public int serviceTaskCount(NodeInfo node, String serviceId) {
+    public int serviceTaskCount(PlacementNode node, String serviceId) {
         return spreads ? node.active(serviceId) : 0;
     }
 }

@@ -26,7 +26,7 @@ import org.skep.scheduler.selection.VolumeAffinity;
 import org.skep.store.View;
 import org.skep.store.placement.FilterRejections;
 import org.skep.store.placement.NodeFilter;
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeUse;
@@ -38,7 +38,7 @@ public final class DataPlacement {
     /** The task may run on any node. */
     public record Anywhere() implements Decision {}
 
-    public record OnNode(NodeInfo node) implements Decision {}
+    public record OnNode(PlacementNode node) implements Decision {}
 
     /** The leader is still searching the nodes for existing data, which takes a moment. */
     public record Searching() implements Decision {}
@@ -93,9 +93,9 @@ public final class DataPlacement {
         boolean decided = own.stream().noneMatch(Volume::getUndecided);
         Optional<String> previousNodeId =
                 affinity.findPreviousTask(task).map(Task::getNodeId).filter(id -> decided);
-        Optional<NodeInfo> previous = (decided && affinity.hasLocalData(task)
+        Optional<PlacementNode> previous = (decided && affinity.hasLocalData(task)
                         ? affinity.findPreviousNode(task, requirements)
-                        : Optional.<NodeInfo>empty())
+                        : Optional.<PlacementNode>empty())
                 .filter(node -> own.stream().allMatch(volume -> VolumeLocations.isCurrentOn(volume, node.nodeId())));
         if (previous.isPresent()) {
             return new OnNode(previous.get());
@@ -105,7 +105,7 @@ public final class DataPlacement {
                 .filter(id -> affinity.hasLocalData(task)
                         && own.stream().allMatch(volume -> VolumeLocations.isCurrentOn(volume, id)))
                 .flatMap(view.nodes()::get)
-                .filter(node -> NodeInfo.isAvailable(node) && !NodeRules.isHealthy(node));
+                .filter(node -> PlacementNode.isAvailable(node) && !NodeRules.isHealthy(node));
         if (unhealthy.isPresent()) {
             return new Blocked(
                     "the task's data is on node " + Names.of(unhealthy.get()) + ", which cannot start tasks: "
@@ -280,7 +280,7 @@ public final class DataPlacement {
     }
 
     /** A slot that had no task on the drained node waits for the move instead, unless the move has failed. */
-    private Optional<NodeInfo> findDrainedNode(
+    private Optional<PlacementNode> findDrainedNode(
             Task task, Volume volume, Optional<String> previousNodeId, TaskRequirements requirements) {
         return index.get(volume.getMove().getFromNodeId())
                 .filter(node -> DrainRules.hasFailed(volume) || previousNodeId.equals(Optional.of(node.nodeId())))
@@ -302,13 +302,13 @@ public final class DataPlacement {
                         !VolumeLocations.isSameDirectory(locations.get(0).getData(), other.getData()));
     }
 
-    private Optional<NodeInfo> available(VolumeLocation location, TaskRequirements requirements) {
+    private Optional<PlacementNode> available(VolumeLocation location, TaskRequirements requirements) {
         return index.get(location.getNodeId())
                 .filter(node -> NodeFilter.findRejecting(node, requirements).isEmpty());
     }
 
     /** Finds a node that has data of a volume that replicas share, and no task of the service. */
-    private Optional<NodeInfo> findUnusedSharedData(Task task, TaskRequirements requirements) {
+    private Optional<PlacementNode> findUnusedSharedData(Task task, TaskRequirements requirements) {
         if (!requirements.spreadLabels().isEmpty()) {
             return Optional.empty();
         }
@@ -316,7 +316,7 @@ public final class DataPlacement {
             Iterator<VolumeLocation> locations = untriedLocations.computeIfAbsent(
                     volume.getId(), id -> VolumeLocations.current(volume).iterator());
             while (locations.hasNext()) {
-                Optional<NodeInfo> node = available(locations.next(), requirements)
+                Optional<PlacementNode> node = available(locations.next(), requirements)
                         .filter(found -> found.active(task.getServiceId()) == 0);
                 if (node.isPresent()) {
                     return node;
@@ -331,7 +331,7 @@ public final class DataPlacement {
         String where = "the data of volume " + name + " is on node " + VolumeLocations.nodeName(location);
         RecoveryAdvice advice = new RecoveryAdvice(volume);
         String rejoined = "if the host has joined as a new node, use \"volume update " + name + " --use-node NODE\"; ";
-        Optional<NodeInfo> info = index.get(location.getNodeId());
+        Optional<PlacementNode> info = index.get(location.getNodeId());
         if (info.isEmpty()) {
             return where + ", which was removed; if the host still exists, join it again; " + rejoined + advice.all();
         }
@@ -355,7 +355,7 @@ public final class DataPlacement {
         String move = VolumeLocations.isTracked(volume)
                 ? "to move the data, run \"volume move " + name + " --to NODE\"; "
                 : "";
-        String activate = NodeInfo.isAvailable(node)
+        String activate = PlacementNode.isAvailable(node)
                 ? ""
                 : "to use the node, run \"node update --availability active " + Names.of(node) + "\"; ";
         return where + ", which " + obstacle + failure + "; " + activate + move + advice.startEmpty();

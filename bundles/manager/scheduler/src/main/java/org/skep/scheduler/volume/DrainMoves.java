@@ -26,7 +26,7 @@ import org.skep.scheduler.index.NodeIndex;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.placement.NodeFilter;
-import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeIndexes;
@@ -150,7 +150,8 @@ public final class DrainMoves {
                 .filter(VolumeLocations::hasDriverData)
                 .findFirst()
                 .map(volume -> "a task also needs volume " + Names.of(volume) + ", whose data Skep cannot move"));
-        Optional<NodeInfo> destination = obstacle.isEmpty() ? chooseDestination(group, tasks, view) : Optional.empty();
+        Optional<PlacementNode> destination =
+                obstacle.isEmpty() ? chooseDestination(group, tasks, view) : Optional.empty();
         if (destination.isPresent()) {
             write(group, move.setToNodeId(destination.get().nodeId()).build());
             reserve(tasks, destination.get().nodeId());
@@ -186,13 +187,13 @@ public final class DrainMoves {
     }
 
     /** Chooses the suitable node with the fewest tasks. After a failed move, all suitable nodes are tried in turn. */
-    private Optional<NodeInfo> chooseDestination(List<Volume> group, List<Task> tasks, View view) {
+    private Optional<PlacementNode> chooseDestination(List<Volume> group, List<Task> tasks, View view) {
         VolumeMove last = group.get(0).getMove();
-        Comparator<NodeInfo> order = last.getDrain()
+        Comparator<PlacementNode> order = last.getDrain()
                         && last.getPhase() == VolumeMove.Phase.FAILED
                         && !last.getToNodeId().isEmpty()
                 ? Comparator.comparing(node -> node.nodeId().compareTo(last.getToNodeId()) <= 0)
-                : Comparator.comparingInt(NodeInfo::activeTasks);
+                : Comparator.comparingInt(PlacementNode::activeTasks);
         List<TaskRequirements> requirements;
         try {
             requirements = tasks.stream()
@@ -208,7 +209,7 @@ public final class DrainMoves {
                 .filter(node -> group.stream()
                         .noneMatch(volume -> VolumeLocations.mustKeepData(volume, node.nodeId())
                                 || VolumeLocations.hasKeptExternalData(volume, node.nodeId())))
-                .min(order.thenComparing(NodeInfo::nodeId));
+                .min(order.thenComparing(PlacementNode::nodeId));
     }
 
     private static List<Task> activeTasks(List<Volume> volumes, View view) {

@@ -41,8 +41,8 @@ import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.SessionListener;
 import org.skep.protocol.session.WorkerSession;
 import org.skep.rpc.Connections;
-import org.skep.rpc.Exchange;
 import org.skep.rpc.FileClient;
+import org.skep.rpc.RpcExchange;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -181,7 +181,7 @@ final class RemoteSession implements WorkerSession {
     private MessageSink<FromNode> converse(
             String requestId, MessageSink<ToNode> incomingMessages, CallOptions options) {
         MessageSink<FromNode> responses =
-                Exchange.call(channel, ReachGrpc.getConverseMethod(), options, incomingMessages);
+                RpcExchange.call(channel, ReachGrpc.getConverseMethod(), options, incomingMessages);
         responses.take(FromNode.newBuilder().setRequestId(requestId).build());
         return responses;
     }

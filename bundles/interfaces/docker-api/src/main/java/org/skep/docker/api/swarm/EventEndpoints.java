@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Permission;
 import org.skep.docker.api.http.ApiCall;
 import org.skep.docker.api.http.ApiRouter;
@@ -23,7 +23,7 @@ import org.skep.docker.api.http.Timestamps;
 
 /** Handles {@code /events} by merging swarm events with the events of this node's engine. */
 public record EventEndpoints(
-        Control control, Swarm swarm, LocalEngineClient engine, DisconnectWatcher disconnectWatcher) {
+        Control control, SwarmLifecycle swarm, LocalEngineClient engine, DisconnectWatcher disconnectWatcher) {
 
     public void register(ApiRouter routes) {
         routes.get("/events", this::follow);
@@ -33,7 +33,7 @@ public record EventEndpoints(
         EventFilter filter = EventFilter.of(call);
         Optional<Instant> since = call.query("since").flatMap(Timestamps::parse);
         Optional<Instant> until = call.query("until").flatMap(Timestamps::parse);
-        boolean isManager = new ManagerCheck(swarm).isManager();
+        boolean isManager = new ManagerRoleGuard(swarm).isManager();
         UnaryOperator<String> redact =
                 call.principal().has(Permission.EXEC) ? UnaryOperator.identity() : EngineEvents::withoutExecArguments;
 

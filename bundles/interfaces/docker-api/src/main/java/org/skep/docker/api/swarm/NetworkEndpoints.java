@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 public record NetworkEndpoints(
         Control control,
-        ManagerCheck managerCheck,
+        ManagerRoleGuard managerCheck,
         LocalEngineClient engine,
         Supplier<ContainerNetworks> containerNetworks,
         Supplier<Optional<AssignedNetworks>> assigned,

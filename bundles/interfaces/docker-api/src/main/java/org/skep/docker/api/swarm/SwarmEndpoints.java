@@ -14,7 +14,7 @@ import org.skep.api.SkepException;
 import org.skep.api.node.Endpoint;
 import org.skep.control.Clusters;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.docker.api.http.ApiCall;
 import org.skep.docker.api.http.ApiRouter;
 import org.skep.docker.json.ClusterTree;
@@ -28,7 +28,7 @@ import org.skep.protocol.NodeSpec;
 import org.skep.protocol.RaftConfig;
 
 /** Handles {@code /swarm}: cluster settings, and this node's membership. */
-public record SwarmEndpoints(Control control, Swarm swarm) {
+public record SwarmEndpoints(Control control, SwarmLifecycle swarm) {
 
     /** The Docker CLI sends this size without a flag. */
     private static final int DEFAULT_SUBNET_SIZE = 24;
@@ -66,11 +66,11 @@ public record SwarmEndpoints(Control control, Swarm swarm) {
 
     private void init(ApiCall call) throws IOException, InterruptedException {
         JsonValue json = call.body();
-        Swarm.Addresses addresses = addresses(json);
+        SwarmLifecycle.Addresses addresses = addresses(json);
         boolean forceNewCluster =
                 json.get("ForceNewCluster").map(JsonValue::flag).orElse(false);
-        Swarm.Creation creation = toInitRequest(json, addresses);
-        if (forceNewCluster && swarm.membership().state() != Swarm.State.INACTIVE) {
+        SwarmLifecycle.Creation creation = toInitRequest(json, addresses);
+        if (forceNewCluster && swarm.membership().state() != SwarmLifecycle.State.INACTIVE) {
             requireNoSettings(json, creation);
             call.respond(swarm.forceNewCluster(addresses));
         } else {
@@ -78,7 +78,7 @@ public record SwarmEndpoints(Control control, Swarm swarm) {
         }
     }
 
-    private static void requireNoSettings(JsonValue json, Swarm.Creation creation) {
+    private static void requireNoSettings(JsonValue json, SwarmLifecycle.Creation creation) {
         Stream.of(
                         "AutoLockManagers",
                         "Availability",
@@ -126,7 +126,7 @@ public record SwarmEndpoints(Control control, Swarm swarm) {
                 });
     }
 
-    private static Swarm.Creation toInitRequest(JsonValue json, Swarm.Addresses addresses) {
+    private static SwarmLifecycle.Creation toInitRequest(JsonValue json, SwarmLifecycle.Addresses addresses) {
         JsonValue specJson = json.get(SPEC).orElseGet(() -> JsonValue.of(Map.of()));
         if (CaRotationRequest.of(specJson).signer().isPresent()) {
             throw SkepException.user(
@@ -139,7 +139,7 @@ public record SwarmEndpoints(Control control, Swarm swarm) {
         if (json.get("AutoLockManagers").map(JsonValue::flag).orElse(false)) {
             spec.getEncryptionConfigBuilder().setAutoLockManagers(true);
         }
-        return new Swarm.Creation(
+        return new SwarmLifecycle.Creation(
                 addresses,
                 availability(json),
                 spec.build(),
@@ -148,8 +148,9 @@ public record SwarmEndpoints(Control control, Swarm swarm) {
                 json.get("DataPathPort").map(Form.SMALL.read()).orElse(0));
     }
 
-    private static Swarm.Addresses addresses(JsonValue json) {
-        return new Swarm.Addresses(text(json, "AdvertiseAddr"), text(json, "ListenAddr"), text(json, "DataPathAddr"));
+    private static SwarmLifecycle.Addresses addresses(JsonValue json) {
+        return new SwarmLifecycle.Addresses(
+                text(json, "AdvertiseAddr"), text(json, "ListenAddr"), text(json, "DataPathAddr"));
     }
 
     private static Optional<String> text(JsonValue object, String name) {
@@ -168,7 +169,7 @@ public record SwarmEndpoints(Control control, Swarm swarm) {
                 .findFirst()
                 .orElseThrow(() -> SkepException.user(
                         "INVALID_ADDRESS", "at least one manager address is required", "RemoteAddrs"));
-        Swarm.Joined joinResult = swarm.join(new Swarm.Admission(
+        SwarmLifecycle.Joined joinResult = swarm.join(new SwarmLifecycle.Admission(
                 Endpoint.parse(managerAddress, Endpoint.MANAGER_PORT),
                 text(json, "JoinToken").orElse(""),
                 addresses(json),

@@ -8,18 +8,18 @@ import org.skep.api.SkepException;
 import org.skep.api.node.Endpoint;
 import org.skep.api.node.KnownManagers;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.docker.json.ClusterTree;
 import org.skep.docker.json.Tree;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Node;
 
 /** Builds the Swarm section of {@code /info}, from which clients determine whether the node is a manager. */
-record SwarmInfo(Control control, Swarm swarm, List<KnownManagers.Manager> known) {
+record SwarmInfo(Control control, SwarmLifecycle swarm, List<KnownManagers.Manager> known) {
 
     Map<String, Object> toJson() {
-        Swarm.Status status = swarm.membership();
-        boolean isManager = status.state() == Swarm.State.ACTIVE && status.manager();
+        SwarmLifecycle.Status status = swarm.membership();
+        boolean isManager = status.state() == SwarmLifecycle.State.ACTIVE && status.manager();
         Tree json = new Tree()
                 .put("NodeID", status.nodeId())
                 .put("NodeAddr", status.advertise().map(Endpoint::host).orElse(""))
@@ -48,7 +48,7 @@ record SwarmInfo(Control control, Swarm swarm, List<KnownManagers.Manager> known
     }
 
     /** Returns null instead of an empty list, as Docker does. */
-    private List<Object> managers(Swarm.Status status, List<Node> nodes) {
+    private List<Object> managers(SwarmLifecycle.Status status, List<Node> nodes) {
         List<Object> managers = new ArrayList<>();
         for (Endpoint manager : status.managers()) {
             String address = manager.toString();

@@ -15,7 +15,7 @@ import org.skep.api.SkepException;
 import org.skep.api.node.KnownManagers;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Permission;
 import org.skep.docker.api.http.ApiCall;
 import org.skep.docker.api.http.ApiRouter;
@@ -31,7 +31,7 @@ import org.skep.docker.json.Tree;
  */
 public record SystemEndpoints(
         Control control,
-        Swarm swarm,
+        SwarmLifecycle swarm,
         NodeConfig config,
         LocalEngineClient engine,
         BuilderVersionCache builderVersionCache,
@@ -66,9 +66,11 @@ public record SystemEndpoints(
     }
 
     private String swarmHeader() {
-        Swarm.Status status = swarm.membership();
+        SwarmLifecycle.Status status = swarm.membership();
         String state = status.state().name().toLowerCase(Locale.ROOT);
-        return status.state() == Swarm.State.ACTIVE ? state + (status.manager() ? "/manager" : "/worker") : state;
+        return status.state() == SwarmLifecycle.State.ACTIVE
+                ? state + (status.manager() ? "/manager" : "/worker")
+                : state;
     }
 
     private Object version() {
@@ -139,7 +141,7 @@ public record SystemEndpoints(
 
     /** Returns the fields that clients require, for use when the engine does not provide them. */
     private Map<String, Object> defaultInfo() {
-        Swarm.Status status = swarm.membership();
+        SwarmLifecycle.Status status = swarm.membership();
         return new Tree()
                 .put("ID", status.nodeId())
                 .put("Name", status.hostname())

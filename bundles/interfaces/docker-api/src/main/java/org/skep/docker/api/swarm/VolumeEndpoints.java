@@ -40,7 +40,7 @@ import org.skep.protocol.control.VolumeRemoval;
  * and listed once.
  */
 public record VolumeEndpoints(
-        Control control, ManagerCheck managerCheck, LocalEngineClient engine, ReadHandlers reads) {
+        Control control, ManagerRoleGuard managerCheck, LocalEngineClient engine, ReadHandlers reads) {
 
     private static final String VOLUME_IN_USE = "VOLUME_IN_USE";
 

@@ -13,7 +13,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.control.Control;
 import org.skep.control.Events;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.docker.api.http.ApiPath;
 import org.skep.docker.api.http.ApiRouter;
 import org.skep.docker.api.http.DefaultHeadersExchange;
@@ -31,8 +31,20 @@ class EventEndpointsTest {
 
     private static String events(String engine, String query) throws Exception {
         Events events = PartialStub.of(Events.class, Map.of("follow", EventEndpointsTest::emitEvent));
-        Swarm.Status status = new Swarm.Status(
-                Swarm.State.ACTIVE, "n1", "c1", true, true, "", "", "", Optional.empty(), List.of(), "a", "docker", "");
+        SwarmLifecycle.Status status = new SwarmLifecycle.Status(
+                SwarmLifecycle.State.ACTIVE,
+                "n1",
+                "c1",
+                true,
+                true,
+                "",
+                "",
+                "",
+                Optional.empty(),
+                List.of(),
+                "a",
+                "docker",
+                "");
         EngineAccess refusing = PartialStub.of(EngineAccess.class, Map.of("request", args -> {
             throw SkepException.resource(engine, "no engine answers", "", null);
         }));
@@ -41,7 +53,7 @@ class EventEndpointsTest {
             ApiRouter routes = new ApiRouter();
             new EventEndpoints(
                             PartialStub.of(Control.class, Map.of("events", args -> events)),
-                            PartialStub.of(Swarm.class, Map.of("membership", args -> status)),
+                            PartialStub.of(SwarmLifecycle.class, Map.of("membership", args -> status)),
                             new LocalEngineClient(() -> refusing),
                             attendance)
                     .register(routes);

@@ -12,7 +12,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.api.network.ContainerNetworks;
 import org.skep.api.network.NetworkDescription;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.testing.FakeLeader;
 import org.skep.control.testing.StubControl;
 import org.skep.docker.api.http.ApiPath;
@@ -39,13 +39,26 @@ class NetworkAttachmentEndpointsTest {
                 .on(
                         ControlGrpc.getGetNetworkMethod(),
                         request -> Arrays.asList("open", "open1").contains(request.getReference()) ? OPEN : CLOSED);
-        Swarm.Status status = new Swarm.Status(
-                Swarm.State.ACTIVE, "n1", "c1", true, true, "", "", "", Optional.empty(), List.of(), "a", "docker", "");
+        SwarmLifecycle.Status status = new SwarmLifecycle.Status(
+                SwarmLifecycle.State.ACTIVE,
+                "n1",
+                "c1",
+                true,
+                true,
+                "",
+                "",
+                "",
+                Optional.empty(),
+                List.of(),
+                "a",
+                "docker",
+                "");
         ContainerNetworks engine = PartialStub.of(
                 ContainerNetworks.class, Map.of("connect", this::recordCall, "disconnect", this::recordCall));
         new NetworkAttachmentEndpoints(new NetworkEndpoints(
                         new StubControl(leader),
-                        new ManagerCheck(PartialStub.of(Swarm.class, Map.of("membership", args -> status))),
+                        new ManagerRoleGuard(
+                                PartialStub.of(SwarmLifecycle.class, Map.of("membership", args -> status))),
                         new LocalEngineClient(() -> null),
                         () -> engine,
                         Optional::empty,

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.testing.FakeLeader;
 import org.skep.control.testing.StubControl;
 import org.skep.docker.api.http.ApiPath;
@@ -42,11 +42,24 @@ class NetworkEndpointsTest {
                 .nodes(() -> hosts)
                 .tasks(() -> running)
                 .services(() -> List.of(web()));
-        Swarm.Status status = new Swarm.Status(
-                Swarm.State.ACTIVE, "n1", "c1", true, true, "", "", "", Optional.empty(), List.of(), "a", "docker", "");
+        SwarmLifecycle.Status status = new SwarmLifecycle.Status(
+                SwarmLifecycle.State.ACTIVE,
+                "n1",
+                "c1",
+                true,
+                true,
+                "",
+                "",
+                "",
+                Optional.empty(),
+                List.of(),
+                "a",
+                "docker",
+                "");
         new NetworkEndpoints(
                         new StubControl(leader),
-                        new ManagerCheck(PartialStub.of(Swarm.class, Map.of("membership", args -> status))),
+                        new ManagerRoleGuard(
+                                PartialStub.of(SwarmLifecycle.class, Map.of("membership", args -> status))),
                         new LocalEngineClient(() -> null),
                         () -> null,
                         Optional::empty,

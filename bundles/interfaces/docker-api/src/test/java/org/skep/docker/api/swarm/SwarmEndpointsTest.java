@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.testing.FakeLeader;
 import org.skep.control.testing.StubControl;
 import org.skep.docker.api.http.ApiPath;
@@ -31,10 +31,10 @@ import org.skep.template.Json;
 class SwarmEndpointsTest {
 
     private final RootCA root = RootRotation.found(Instant.now());
-    private final List<Swarm.Creation> created = new ArrayList<>();
+    private final List<SwarmLifecycle.Creation> created = new ArrayList<>();
     private final List<RotateRootRequest> rotations = new ArrayList<>();
     private final ApiRouter routes = new ApiRouter();
-    private Swarm.State state = Swarm.State.ACTIVE;
+    private SwarmLifecycle.State state = SwarmLifecycle.State.ACTIVE;
     private Cluster cluster = Cluster.newBuilder()
             .setRootCa(root)
             .setSpec(ClusterDefaults.fill(ClusterSpec.getDefaultInstance()))
@@ -51,11 +51,11 @@ class SwarmEndpointsTest {
             }
             return cluster;
         });
-        Swarm swarm = PartialStub.of(
-                Swarm.class,
+        SwarmLifecycle swarm = PartialStub.of(
+                SwarmLifecycle.class,
                 Map.of(
                         "membership",
-                        args -> new Swarm.Status(
+                        args -> new SwarmLifecycle.Status(
                                 state,
                                 "",
                                 "",
@@ -72,7 +72,7 @@ class SwarmEndpointsTest {
                         "forceNewCluster",
                         args -> "n1",
                         "init",
-                        args -> created.add((Swarm.Creation) args[0]) ? "n1" : ""));
+                        args -> created.add((SwarmLifecycle.Creation) args[0]) ? "n1" : ""));
         new SwarmEndpoints(new StubControl(leader), swarm).register(routes);
     }
 
@@ -92,7 +92,7 @@ class SwarmEndpointsTest {
         post("/swarm/init", request.formatted(false));
         assertThatThrownBy(() -> post("/swarm/init", request.formatted(true))).hasMessageContaining("AutoLockManagers");
 
-        state = Swarm.State.INACTIVE;
+        state = SwarmLifecycle.State.INACTIVE;
         post("/swarm/init", request.formatted(true));
         assertThat(created)
                 .singleElement()

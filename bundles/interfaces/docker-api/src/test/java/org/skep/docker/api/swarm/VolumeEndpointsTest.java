@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.control.HostAccessGuard;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.testing.FakeLeader;
 import org.skep.control.testing.StubControl;
 import org.skep.docker.api.http.ApiPath;
@@ -77,16 +77,17 @@ class VolumeEndpointsTest {
                                 return PartialStub.of(HostAccessGuard.class, Map.of("createVolume", none -> null));
                             }
                         },
-                        new ManagerCheck(PartialStub.of(Swarm.class, Map.of("membership", args -> status()))),
+                        new ManagerRoleGuard(
+                                PartialStub.of(SwarmLifecycle.class, Map.of("membership", args -> status()))),
                         new LocalEngineClient(
                                 () -> PartialStub.of(EngineAccess.class, Map.of("request", args -> ask()))),
                         new ReadHandlers(new ResponseBudget()))
                 .register(routes);
     }
 
-    private Swarm.Status status() {
-        return new Swarm.Status(
-                Swarm.State.ACTIVE,
+    private SwarmLifecycle.Status status() {
+        return new SwarmLifecycle.Status(
+                SwarmLifecycle.State.ACTIVE,
                 "n1",
                 "c1",
                 manager,

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.skep.api.command.Role;
 import org.skep.control.Control;
-import org.skep.control.Swarm;
+import org.skep.control.SwarmLifecycle;
 import org.skep.docker.api.http.ApiPath;
 import org.skep.docker.api.http.ApiRouter;
 import org.skep.docker.api.http.DefaultHeadersExchange;
@@ -35,8 +35,8 @@ class WorkerNetworksTest {
     private Optional<AssignedNetworks> assigned = Optional.empty();
 
     WorkerNetworksTest() {
-        Swarm.Status worker = new Swarm.Status(
-                Swarm.State.ACTIVE,
+        SwarmLifecycle.Status worker = new SwarmLifecycle.Status(
+                SwarmLifecycle.State.ACTIVE,
                 "n1",
                 "c1",
                 false,
@@ -58,7 +58,8 @@ class WorkerNetworksTest {
                 "{\"Containers\":{\"c1\":{\"Name\":\"agent\"}}}")));
         new NetworkEndpoints(
                         PartialStub.of(Control.class, Map.of()),
-                        new ManagerCheck(PartialStub.of(Swarm.class, Map.of("membership", args -> worker))),
+                        new ManagerRoleGuard(
+                                PartialStub.of(SwarmLifecycle.class, Map.of("membership", args -> worker))),
                         engine,
                         () -> null,
                         () -> assigned,

@@ -21,7 +21,7 @@ import org.skep.protocol.control.ExecMessage;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecPlace;
 import org.skep.protocol.session.MessageSink;
-import org.skep.rpc.Exchange;
+import org.skep.rpc.RpcExchange;
 
 /** Serves exec calls. Each command has its own thread, which ends with the command. */
 public final class ExecSessions {
@@ -39,7 +39,7 @@ public final class ExecSessions {
 
     public StreamObserver<ExecMessage> begin(StreamObserver<ExecAnswer> responses) {
         Context call = Context.current();
-        return Exchange.serve(responses, client -> new ExecSession(client, call));
+        return RpcExchange.serve(responses, client -> new ExecSession(client, call));
     }
 
     /** Interrupts all commands and waits a limited time for them to end. */

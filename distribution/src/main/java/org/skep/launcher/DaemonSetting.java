@@ -5,15 +5,15 @@ package org.skep.launcher;
  *
  * @param origin its source, such as {@code --ssh-addr} or {@code etc/skep.conf:12: ssh-addr}
  */
-record Setting(SettingKey key, String value, String origin) {
+record DaemonSetting(SettingKey key, String value, String origin) {
 
-    static Setting flag(SettingKey key, String value) {
-        return new Setting(key, value, key.flag());
+    static DaemonSetting flag(SettingKey key, String value) {
+        return new DaemonSetting(key, value, key.flag());
     }
 
     /** Returns a setting for one part of the value, to validate it separately. */
-    Setting withValue(String part) {
-        return new Setting(key, part, origin);
+    DaemonSetting withValue(String part) {
+        return new DaemonSetting(key, part, origin);
     }
 
     boolean isFlag() {

@@ -10,7 +10,7 @@ import org.skep.protocol.NodeSpec;
 import org.skep.store.backup.Backup;
 
 /** Manages this node's swarm membership. Available on every node, including a node that is not in a swarm. */
-public interface Swarm {
+public interface SwarmLifecycle {
 
     /**
      * Initializes a swarm with this node as its first manager. Returns when the node is the leader and can run tasks.

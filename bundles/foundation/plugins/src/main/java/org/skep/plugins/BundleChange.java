@@ -3,7 +3,7 @@ package org.skep.plugins;
 import java.util.List;
 
 /** A change to the bundles that has been validated but not applied. */
-public interface Change {
+public interface BundleChange {
 
     /** Describes the change, one line per effect, including the bundles that restart or pause. */
     List<String> plan();

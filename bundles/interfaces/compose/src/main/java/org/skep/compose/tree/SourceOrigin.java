@@ -9,4 +9,4 @@ import java.util.Map;
  * @param directory the base of relative paths in the file
  * @param environment the variables that the file is interpolated with
  */
-public record Origin(String file, String directory, Map<String, String> environment) {}
+public record SourceOrigin(String file, String directory, Map<String, String> environment) {}

@@ -9,7 +9,7 @@ import org.skep.protocol.Ids;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 
 /** The backups or the restore tests of one target. The job's resources have the name {@link #key}. */
-public record Job(Kind kind, String target) {
+public record BackupJob(Kind kind, String target) {
 
     public static final ResourceType<Settings> SETTINGS = ResourceType.of("settings", Settings.class);
     public static final ResourceType<Run> RUN = ResourceType.of("run", Run.class);
@@ -20,7 +20,7 @@ public record Job(Kind kind, String target) {
         VERIFY
     }
 
-    public record Settings(Job job, String schedule, String timezone, Retention keep, Instant nextDue) {
+    public record Settings(BackupJob job, String schedule, String timezone, Retention keep, Instant nextDue) {
         /** Returns the settings in the form that the deletion rules compare. */
         public VolumeBackupPolicy policy() {
             return VolumeBackupPolicy.newBuilder()
@@ -44,8 +44,8 @@ public record Job(Kind kind, String target) {
      *
      * @param waiting whether the run only waits for stalled volumes, and therefore delays no backup
      */
-    public record Run(Job job, String id, Instant queuedAt, Retention keep, String step, boolean waiting) {
-        public static Run queued(Job job, Retention keep, Instant now) {
+    public record Run(BackupJob job, String id, Instant queuedAt, Retention keep, String step, boolean waiting) {
+        public static Run queued(BackupJob job, Retention keep, Instant now) {
             return new Run(job, Ids.random(), now, keep, "", false);
         }
 
@@ -61,7 +61,12 @@ public record Job(Kind kind, String target) {
 
     /** The result of the last run, which has succeeded if it has no problems. */
     public record Result(
-            Job job, String runId, Instant finishedAt, String summary, List<String> problems, List<String> warnings) {
+            BackupJob job,
+            String runId,
+            Instant finishedAt,
+            String summary,
+            List<String> problems,
+            List<String> warnings) {
         public boolean failed() {
             return !problems.isEmpty();
         }

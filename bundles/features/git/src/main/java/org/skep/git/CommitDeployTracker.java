@@ -21,7 +21,7 @@ import org.skep.git.SyncState.Rollbacks;
 import org.skep.git.remote.RemoteText;
 
 /** Records what happens to a stack after a deploy: the result of the release, manual rollbacks and drift. */
-final class ReleaseTracker {
+final class CommitDeployTracker {
 
     /** The inputs of a comparison, which is repeated only after a change. */
     private record Compared(Release release, Map<String, Long> services) {}
@@ -29,7 +29,7 @@ final class ReleaseTracker {
     private final StackDeployer deployer;
     private final Map<String, Compared> compared = new HashMap<>();
 
-    ReleaseTracker(StackDeployer deployer) {
+    CommitDeployTracker(StackDeployer deployer) {
         this.deployer = deployer;
     }
 

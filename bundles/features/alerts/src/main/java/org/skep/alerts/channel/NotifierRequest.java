@@ -15,7 +15,7 @@ import java.util.concurrent.Callable;
  * One request on its own connection. The response's body is not read. This class does not use {@code HttpClient},
  * because that client's thread cannot be stopped in Java 17.
  */
-final class HttpCall implements Callable<HttpCall.Response>, AutoCloseable {
+final class NotifierRequest implements Callable<NotifierRequest.Response>, AutoCloseable {
 
     private final HttpURLConnection connection;
     private final byte[] body;
@@ -25,7 +25,8 @@ final class HttpCall implements Callable<HttpCall.Response>, AutoCloseable {
     record Response(int status, String retryAfter) {}
 
     /** @throws IllegalArgumentException if the value of a header is not printable ASCII */
-    HttpCall(String method, URI url, Map<String, String> headers, String body, Duration timeout) throws IOException {
+    NotifierRequest(String method, URI url, Map<String, String> headers, String body, Duration timeout)
+            throws IOException {
         this.body = body.getBytes(StandardCharsets.UTF_8);
         connection = (HttpURLConnection) URI.create(url.toASCIIString()).toURL().openConnection();
         connection.setRequestMethod(method);

@@ -13,7 +13,7 @@ import org.skep.store.loop.Loop;
  * Upgrades this node to the version that the swarm requests. Methods must be called on the agent's event loop, unless
  * documented otherwise.
  */
-public final class UpgradeReconciler {
+public final class VersionReconciler {
 
     private static final HostVersion DAEMON_STARTING_STATUS =
             HostVersion.newBuilder().setStarting(true).build();
@@ -22,7 +22,7 @@ public final class UpgradeReconciler {
     private final RetryingReconciler<NextVersion, HostVersion> reconciler;
     private volatile boolean daemonReady;
 
-    public UpgradeReconciler(String runningVersion, Loop loop, ExecutorService blockingExecutor) {
+    public VersionReconciler(String runningVersion, Loop loop, ExecutorService blockingExecutor) {
         this.runningVersion = runningVersion;
         reconciler = new RetryingReconciler<>(
                 loop, blockingExecutor, HostVersion.getDefaultInstance(), status -> status.getProblem()

@@ -12,9 +12,9 @@ import org.skep.api.node.NodeIdentity;
  * @param instance the calling daemon's instance ID; empty if not sent, as with Docker Engines
  * @param forwardedBy the node ID of the manager that forwarded the call; empty for a direct call
  */
-public record Caller(Optional<NodeIdentity> identity, String address, String instance, String forwardedBy) {
+public record RpcCaller(Optional<NodeIdentity> identity, String address, String instance, String forwardedBy) {
 
-    private static final Context.Key<Caller> CURRENT = Context.key("skep-caller");
+    private static final Context.Key<RpcCaller> CURRENT = Context.key("skep-caller");
 
     /**
      * Returns the caller of the current RPC. Available in service methods, and wherever their {@link Context} is
@@ -22,8 +22,8 @@ public record Caller(Optional<NodeIdentity> identity, String address, String ins
      *
      * @throws IllegalStateException outside an RPC handler
      */
-    public static Caller current() {
-        Caller caller = CURRENT.get();
+    public static RpcCaller current() {
+        RpcCaller caller = CURRENT.get();
         if (caller == null) {
             throw new IllegalStateException("the caller's identity is available only inside an RPC handler");
         }

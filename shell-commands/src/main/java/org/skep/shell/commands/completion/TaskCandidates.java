@@ -8,10 +8,10 @@ import org.skep.control.Control;
 
 /** The full names of all tasks. */
 @Component(service = Candidates.class)
-public final class TaskNames extends NameCandidates {
+public final class TaskCandidates extends NameCandidates {
 
     @Activate
-    public TaskNames(@Reference Control control) {
+    public TaskCandidates(@Reference Control control) {
         super(() -> control.tasks().list().stream()
                 .map(org.skep.protocol.TaskNames::full)
                 .toList());

@@ -24,7 +24,7 @@ import org.skep.protocol.session.MessageSink;
  * messages, and passes incoming messages to another sink. Both directions apply backpressure. If the call fails, the
  * incoming sink fails with the call's {@link StatusRuntimeException}. Thread-safe.
  */
-public final class Exchange<I, O> implements MessageSink<O> {
+public final class RpcExchange<I, O> implements MessageSink<O> {
 
     // Set before the first message arrives.
     private MessageSink<I> incoming;
@@ -38,12 +38,12 @@ public final class Exchange<I, O> implements MessageSink<O> {
     private boolean callClosed;
     private boolean inboundClosed;
 
-    private Exchange() {}
+    private RpcExchange() {}
 
     /** Starts a call as the client. Failing the returned sink cancels the call. */
     public static <I, O> MessageSink<O> call(
             Channel channel, MethodDescriptor<O, I> method, CallOptions options, MessageSink<I> incoming) {
-        Exchange<I, O> exchange = new Exchange<>();
+        RpcExchange<I, O> exchange = new RpcExchange<>();
         exchange.incoming = incoming;
         ClientCalls.asyncBidiStreamingCall(channel.newCall(method, options), exchange.new Client());
         return exchange;
@@ -57,7 +57,7 @@ public final class Exchange<I, O> implements MessageSink<O> {
      */
     public static <I, O> StreamObserver<I> serve(
             StreamObserver<O> responses, Function<MessageSink<O>, MessageSink<I>> handler) {
-        Exchange<I, O> exchange = new Exchange<>();
+        RpcExchange<I, O> exchange = new RpcExchange<>();
         ServerCallStreamObserver<O> stream = (ServerCallStreamObserver<O>) responses;
         StreamObserver<I> server = exchange.new Server(stream);
         exchange.incoming = handler.apply(exchange);
@@ -177,7 +177,7 @@ public final class Exchange<I, O> implements MessageSink<O> {
             call = stream;
             abort = cause -> stream.cancel("aborted", cause);
             stream.disableAutoRequestWithInitial(1);
-            stream.setOnReadyHandler(Exchange.this::onReady);
+            stream.setOnReadyHandler(RpcExchange.this::onReady);
         }
 
         @Override
@@ -192,7 +192,7 @@ public final class Exchange<I, O> implements MessageSink<O> {
 
         @Override
         public void onCompleted() {
-            synchronized (Exchange.this) {
+            synchronized (RpcExchange.this) {
                 // The server has completed the call, so it accepts no more messages either.
                 callClosed = true;
             }
@@ -209,7 +209,7 @@ public final class Exchange<I, O> implements MessageSink<O> {
             isServer = true;
             abort = cause -> closeWithError(stream, cause);
             stream.disableAutoRequest();
-            stream.setOnReadyHandler(Exchange.this::onReady);
+            stream.setOnReadyHandler(RpcExchange.this::onReady);
             stream.setOnCancelHandler(() -> onCallFailed(streamClosed()));
         }
 

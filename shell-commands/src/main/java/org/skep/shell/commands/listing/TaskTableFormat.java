@@ -24,7 +24,7 @@ import org.skep.protocol.value.HumanDurations;
  * The task table that {@code service ps} and {@code node ps} print. Tasks are grouped by slot. The slot's current task
  * comes first, and the slot's earlier tasks are indented below the current task.
  */
-public final class TaskTable {
+public final class TaskTableFormat {
 
     private static final int ERROR_WIDTH = 30;
     private static final List<String> STATES = Arrays.stream(TaskState.values())
@@ -50,7 +50,7 @@ public final class TaskTable {
 
     private record Row(Task task, String name, boolean isEarlierTask) {}
 
-    public TaskTable(Instant now, List<Node> nodes, boolean resolveNames) {
+    public TaskTableFormat(Instant now, List<Node> nodes, boolean resolveNames) {
         this.now = now;
         this.resolveNames = resolveNames;
         this.hostnames = nodes.stream()
@@ -70,7 +70,7 @@ public final class TaskTable {
                         (task, service) -> task.getServiceId().startsWith(service)
                                 || task.getServiceAnnotations().getName().equals(service))
                 .oneOf("runtime", List.of("container", "plugin"), (task, runtime) -> runtime.equals("container"))
-                .oneOf("desired-state", STATES, TaskTable::hasDesiredState);
+                .oneOf("desired-state", STATES, TaskTableFormat::hasDesiredState);
     }
 
     public Outcome print(List<Task> tasks, ListOptions options) {

@@ -25,7 +25,7 @@ import org.skep.protocol.placement.PublishedPorts.Port;
  * A node and the resources that its tasks use. Updates are incremental, so the cost of an update does not depend on the
  * number of tasks. A task may be recorded before the task's node is recorded.
  */
-public final class NodeInfo implements NodeLoad {
+public final class PlacementNode implements NodeLoad {
 
     private final String id;
     private final Map<String, Integer> activeByService = new HashMap<>();
@@ -40,7 +40,7 @@ public final class NodeInfo implements NodeLoad {
     private long reservedCpu;
     private long reservedMemory;
 
-    public NodeInfo(String id) {
+    public PlacementNode(String id) {
         this.id = id;
         setNode(null);
     }
@@ -92,7 +92,7 @@ public final class NodeInfo implements NodeLoad {
     private void count(Task task, int delta) {
         if (active(task)) {
             active += delta;
-            activeByService.merge(task.getServiceId(), delta, NodeInfo::sumOrNull);
+            activeByService.merge(task.getServiceId(), delta, PlacementNode::sumOrNull);
         }
         if (holdsResources(task)) {
             tasksHoldingResources += delta;
@@ -106,7 +106,7 @@ public final class NodeInfo implements NodeLoad {
 
     private void count(HostPort port, int delta) {
         Map<String, Integer> addresses = hostPorts.computeIfAbsent(port.port(), first -> new TreeMap<>());
-        addresses.merge(port.address(), delta, NodeInfo::sumOrNull);
+        addresses.merge(port.address(), delta, PlacementNode::sumOrNull);
         if (addresses.isEmpty()) {
             hostPorts.remove(port.port());
         }

@@ -21,7 +21,7 @@ import org.skep.protocol.plugin.SwarmPlugin;
  * @param replicateJar replicates a jar to the managers
  * @param olderLeader whether the leader may lack the calls for controllers and settings
  */
-public record Plugins(
+public record SwarmPlugins(
         LeaderStub api,
         BiConsumer<List<SwarmPlugin>, SwarmPlugin> validate,
         Function<byte[], FileReference> replicateJar,
