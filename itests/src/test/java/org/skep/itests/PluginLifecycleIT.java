@@ -51,7 +51,7 @@ public class PluginLifecycleIT {
     public void installsAndUpdatesTogether(BundleContext context) throws Exception {
         WiringIT.register(context);
         for (int version : List.of(1, 2)) {
-            bundles(context).bring(jars(version, "none"), TIMEOUT, digest -> true);
+            bundles(context).install(jars(version, "none"), TIMEOUT, digest -> true);
             assertDriver(context, version);
         }
     }
@@ -68,14 +68,14 @@ public class PluginLifecycleIT {
     @Test
     @Order(3)
     public void restoresBothAfterAFailedOrBlockedStart(BundleContext context) throws Exception {
-        assertThatThrownBy(() -> bundles(context).bring(jars(4, "throws"), TIMEOUT, digest -> true))
+        assertThatThrownBy(() -> bundles(context).install(jars(4, "throws"), TIMEOUT, digest -> true))
                 .hasMessageContaining("no licence file");
         assertDriver(context, 2);
 
-        assertThatThrownBy(() -> bundles(context).bring(jars(5, "blocks"), Duration.ofSeconds(2), digest -> true))
+        assertThatThrownBy(() -> bundles(context).install(jars(5, "blocks"), Duration.ofSeconds(2), digest -> true))
                 .hasMessageContaining("timed out");
         assertDriver(context, 2);
-        assertThat(bundles(context).present().get(FaultyPlugin.BUNDLE).trouble())
+        assertThat(bundles(context).present().get(FaultyPlugin.BUNDLE).problem())
                 .contains("timed out");
     }
 

@@ -258,7 +258,7 @@ abstract class LocalNodeFixture {
     }
 
     void sendSessionUpdate(NodeFacts.Facts facts) {
-        context.getService(context.getServiceReference(NodeFacts.class)).told(facts);
+        context.getService(context.getServiceReference(NodeFacts.class)).onUpdate(facts);
     }
 
     KnownManagers managers() {

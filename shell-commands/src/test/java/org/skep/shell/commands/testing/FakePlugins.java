@@ -126,6 +126,7 @@ public final class FakePlugins implements SwarmBundles {
     }
 
     @Override
+    @SuppressWarnings("deprecation")
     public void bring(String digest, byte[] jar) {
         throw new UnsupportedOperationException();
     }

@@ -2,18 +2,24 @@ package org.skep.api.node;
 
 /**
  * A session update listener, which receives this node's role and certificate status from the managers. This service is
- * available while the node is in a swarm. The agent calls {@link #told} on the agent's thread for every session
+ * available while the node is in a swarm. The agent calls {@link #onUpdate} on the agent's thread for every session
  * message, so methods must not block.
  */
 public interface NodeFacts {
 
     /** Called with each session update. */
+    default void onUpdate(Facts facts) {
+        told(facts);
+    }
+
+    /** @deprecated Call {@link #onUpdate}. */
+    @Deprecated(since = "0.5.0")
     void told(Facts facts);
 
     /**
      * Called when the managers reject this node, because the node was removed from the swarm or the node's certificate
      * is no longer valid. The node keeps its state until an operator makes the node leave. The rejection holds until
-     * the next call to {@link #told}.
+     * the next call to {@link #onUpdate}.
      *
      * @param reason a one-line message
      */

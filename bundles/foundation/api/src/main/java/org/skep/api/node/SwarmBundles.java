@@ -41,13 +41,27 @@ public interface SwarmBundles {
      * @param digest the digest of the jar, which {@link #present} then reports for the bundle
      * @throws org.skep.api.SkepException for the same reasons as {@link #check}, or if the bundle does not start
      */
+    default void install(String digest, byte[] jar) throws InterruptedException {
+        bring(digest, jar);
+    }
+
+    /** @deprecated Call {@link #install(String, byte[])}. */
+    @Deprecated(since = "0.5.0")
     void bring(String digest, byte[] jar) throws InterruptedException;
 
     /**
-     * Like {@link #bring(String, byte[])}, with a time limit for the start of the bundle's components.
+     * Like {@link #install(String, byte[])}, with a time limit for the start of the bundle's components.
      *
      * @param cancelled whether the swarm no longer needs this version; if so, the start is interrupted and undone
      */
+    default void install(String digest, byte[] jar, Duration startTimeout, BooleanSupplier cancelled)
+            throws InterruptedException {
+        bring(digest, jar, startTimeout, cancelled);
+    }
+
+    /** @deprecated Call {@link #install(String, byte[], Duration, BooleanSupplier)}. */
+    @SuppressWarnings("InlineMeSuggester")
+    @Deprecated(since = "0.5.0")
     default void bring(String digest, byte[] jar, Duration startTimeout, BooleanSupplier cancelled)
             throws InterruptedException {
         bring(digest, jar);
@@ -58,7 +72,7 @@ public interface SwarmBundles {
      *
      * @param isDesired whether the swarm still needs the jar with a digest; the change waits for no other jar's start
      */
-    default void bring(Map<String, byte[]> jars, Duration startTimeout, Predicate<String> isDesired)
+    default void install(Map<String, byte[]> jars, Duration startTimeout, Predicate<String> isDesired)
             throws InterruptedException {
         for (Map.Entry<String, byte[]> jar : jars.entrySet()) {
             bring(jar.getKey(), jar.getValue(), startTimeout, () -> !isDesired.test(jar.getKey()));
@@ -87,18 +101,24 @@ public interface SwarmBundles {
      * The status of an installed bundle.
      *
      * @param digest the digest of the bundle's jar; empty if the installation did not complete
-     * @param trouble the error message that explains why the bundle is not active; empty if the bundle is active
+     * @param problem the error message that explains why the bundle is not active; empty if the bundle is active
      * @param waiting one line for each component that waits for a service, or for a role that this node does not have
      * @param drivers the drivers that the bundle declares
      */
-    record State(String digest, String trouble, List<String> waiting, Drivers drivers) {
+    record State(String digest, String problem, List<String> waiting, Drivers drivers) {
 
         public State {
             waiting = List.copyOf(waiting);
         }
 
-        public State(String digest, String trouble) {
-            this(digest, trouble, List.of(), new Drivers(List.of(), List.of()));
+        /** @deprecated Call {@link #problem}. */
+        @Deprecated(since = "0.5.0")
+        public String trouble() {
+            return problem;
+        }
+
+        public State(String digest, String problem) {
+            this(digest, problem, List.of(), new Drivers(List.of(), List.of()));
         }
     }
 

@@ -121,19 +121,21 @@ public final class LocalSwarmBundles implements SwarmBundles {
     }
 
     @Override
+    @SuppressWarnings("deprecation")
     public void bring(String digest, byte[] jar) throws InterruptedException {
         bring(digest, jar, Plugins.START_TIMEOUT, () -> false);
     }
 
     /** Installs the plug-in, or updates it if another version is installed. */
     @Override
+    @SuppressWarnings("deprecation")
     public void bring(String digest, byte[] jar, Duration startTimeout, BooleanSupplier cancelled)
             throws InterruptedException {
-        bring(Map.of(digest, jar), startTimeout, each -> !each.equals(digest) || !cancelled.getAsBoolean());
+        install(Map.of(digest, jar), startTimeout, each -> !each.equals(digest) || !cancelled.getAsBoolean());
     }
 
     @Override
-    public synchronized void bring(Map<String, byte[]> jars, Duration startTimeout, Predicate<String> isDesired)
+    public synchronized void install(Map<String, byte[]> jars, Duration startTimeout, Predicate<String> isDesired)
             throws InterruptedException {
         BooleanSupplier cancelled = () -> !jars.keySet().stream().allMatch(isDesired);
         if (cancelled.getAsBoolean()) {

@@ -72,9 +72,9 @@ class LocalSwarmBundlesTest {
 
     @Test
     void namesTheBundlesThatNeedALibrary() throws Exception {
-        bundles.bring("one", TestJar.of("lib", "1.0.0").exporting("p").bytes());
-        bundles.bring("two", TestJar.of("driver", "1.0.0").importing("p").bytes());
-        bundles.bring(
+        bundles.install("one", TestJar.of("lib", "1.0.0").exporting("p").bytes());
+        bundles.install("two", TestJar.of("driver", "1.0.0").importing("p").bytes());
+        bundles.install(
                 "three",
                 TestJar.of("other", "1.0.0").importing("p;resolution:=optional").bytes());
 
@@ -87,10 +87,10 @@ class LocalSwarmBundlesTest {
                 .isEqualTo(new SwarmBundles.Description("a", "1.0.0", "Does it"));
         assertThat(framework.bundle("a")).isNull();
 
-        bundles.bring("one", jar("1.0.0"));
+        bundles.install("one", jar("1.0.0"));
         assertThat(bundles.present()).isEqualTo(Map.of("a", new State("one", "")));
 
-        bundles.bring("two", jar("2.0.0"));
+        bundles.install("two", jar("2.0.0"));
         assertThat(bundles.present()).isEqualTo(Map.of("a", new State("two", "")));
         assertThat(framework.bundle("a").getVersion()).hasToString("2.0.0");
 
@@ -102,47 +102,47 @@ class LocalSwarmBundlesTest {
 
     @Test
     void rollsBackUpdateThatFailsToStart() throws Exception {
-        bundles.bring("one", jar("1.0.0"));
+        bundles.install("one", jar("1.0.0"));
         byte[] next =
                 TestJar.of("a", "2.0.0").with("Bundle-Activator", "p.Missing").bytes();
 
-        assertThatThrownBy(() -> bundles.bring("two", next)).hasMessageStartingWith("a 2.0.0 failed to start: ");
+        assertThatThrownBy(() -> bundles.install("two", next)).hasMessageStartingWith("a 2.0.0 failed to start: ");
         assertThat(framework.bundle("a").getVersion()).hasToString("1.0.0");
         assertThat(bundles.present().get("a").digest())
                 .as("the failed digest is reported, so that the jar is not downloaded again")
                 .isEqualTo("two");
-        assertThat(bundles.present().get("a").trouble()).startsWith("a 2.0.0 failed to start: ");
+        assertThat(bundles.present().get("a").problem()).startsWith("a 2.0.0 failed to start: ");
 
         long before = framework.bundle("a").getLastModified();
-        assertThatThrownBy(() -> bundles.bring("two", next)).hasMessageStartingWith("a 2.0.0 failed to start: ");
+        assertThatThrownBy(() -> bundles.install("two", next)).hasMessageStartingWith("a 2.0.0 failed to start: ");
         assertThat(framework.bundle("a").getLastModified())
                 .as("the running version is not restarted")
                 .isEqualTo(before);
 
-        bundles.bring("other", TestJar.of("b", "1.0.0").bytes());
+        bundles.install("other", TestJar.of("b", "1.0.0").bytes());
         assertThat(bundles.present().get("a")).as("the failure is cleared").isEqualTo(new State("one", ""));
     }
 
     @Test
     void returnToTheRestoredVersionRestartsNothingAndAllowsAnotherAttempt() throws Exception {
-        bundles.bring("one", jar("1.0.0"));
+        bundles.install("one", jar("1.0.0"));
         byte[] next =
                 TestJar.of("a", "2.0.0").with("Bundle-Activator", "p.Missing").bytes();
-        Throwable first = catchThrowable(() -> bundles.bring("two", next));
+        Throwable first = catchThrowable(() -> bundles.install("two", next));
         BundleContext running = framework.bundle("a").getBundleContext();
 
-        bundles.bring("one", jar("1.0.0"));
+        bundles.install("one", jar("1.0.0"));
 
         assertThat(bundles.present()).isEqualTo(Map.of("a", new State("one", "")));
         assertThat(framework.bundle("a").getBundleContext()).isSameAs(running);
-        assertThatThrownBy(() -> bundles.bring("two", next))
+        assertThatThrownBy(() -> bundles.install("two", next))
                 .isInstanceOf(SkepException.class)
                 .isNotSameAs(first);
     }
 
     @Test
     void bundleStaysListedDuringTheRollbackOfABlockedStart() throws Exception {
-        bundles.bring("one", jar("1.0.0"));
+        bundles.install("one", jar("1.0.0"));
         CompletableFuture<Void> endOfTest = new CompletableFuture<>();
         FutureTask<List<BundleInfo>> listing = new FutureTask<>(plugins::bundles);
         FutureTask<?> lookup = new FutureTask<>(() -> plugins.diagnose(Optional.of("a")));
@@ -157,7 +157,7 @@ class LocalSwarmBundlesTest {
         });
 
         try {
-            assertThatThrownBy(() -> bundles.bring("two", jar("2.0.0"), Plugins.START_TIMEOUT, blocked::get))
+            assertThatThrownBy(() -> bundles.install("two", jar("2.0.0"), Plugins.START_TIMEOUT, blocked::get))
                     .hasMessageEndingWith("no longer requested");
         } finally {
             endOfTest.complete(null);
@@ -177,10 +177,10 @@ class LocalSwarmBundlesTest {
 
     @Test
     void anotherStartTimeoutAllowsAnotherAttempt() throws Exception {
-        bundles.bring("one", jar("1.0.0"));
+        bundles.install("one", jar("1.0.0"));
         byte[] next =
                 TestJar.of("a", "2.0.0").with("Bundle-Activator", "p.Missing").bytes();
-        assertThatThrownBy(() -> bundles.bring("two", next)).isInstanceOf(SkepException.class);
+        assertThatThrownBy(() -> bundles.install("two", next)).isInstanceOf(SkepException.class);
 
         bundles.allowRetry("a", Plugins.START_TIMEOUT);
         assertThat(bundles.present().get("a").digest()).isEqualTo("two");
@@ -191,22 +191,22 @@ class LocalSwarmBundlesTest {
 
     @Test
     void retriesFailedUpdateIfNoVersionIsInstalled() throws Exception {
-        bundles.bring("one", jar("1.0.0"));
+        bundles.install("one", jar("1.0.0"));
         byte[] next =
                 TestJar.of("a", "2.0.0").with("Bundle-Activator", "p.Missing").bytes();
-        Throwable first = catchThrowable(() -> bundles.bring("two", next));
-        assertThatThrownBy(() -> bundles.bring("two", next)).isSameAs(first);
+        Throwable first = catchThrowable(() -> bundles.install("two", next));
+        assertThatThrownBy(() -> bundles.install("two", next)).isSameAs(first);
 
         framework.bundle("a").uninstall();
 
-        assertThatThrownBy(() -> bundles.bring("two", next))
+        assertThatThrownBy(() -> bundles.install("two", next))
                 .isInstanceOf(SkepException.class)
                 .isNotSameAs(first);
     }
 
     @Test
     void swarmPluginCanBeStoppedButNotChangedLocally() throws Exception {
-        bundles.bring("one", jar("1.0.0"));
+        bundles.install("one", jar("1.0.0"));
 
         assertThat(plugins.bundles())
                 .filteredOn(bundle -> bundle.name().equals("a"))
@@ -225,7 +225,7 @@ class LocalSwarmBundlesTest {
         plugins.install("a.jar", jar("1.0.0"), Plugins.START_TIMEOUT).apply();
 
         assertThat(bundles.present()).isEmpty();
-        assertThatThrownBy(() -> bundles.bring("one", jar("2.0.0")))
+        assertThatThrownBy(() -> bundles.install("one", jar("2.0.0")))
                 .hasMessageContaining("a is already installed on this node, but not as a swarm plug-in")
                 .hasMessageContaining("version 1.0.0");
         bundles.remove("a");
@@ -245,14 +245,14 @@ class LocalSwarmBundlesTest {
     @Test
     void reportsUpdateThatTheNextStartWouldUndo() throws Exception {
         Path previous = stateDir.resolve("bundles/a.previous");
-        bundles.bring("one", jar("1.0.0"));
+        bundles.install("one", jar("1.0.0"));
         framework.context().addBundleListener((SynchronousBundleListener) event -> {
             if (event.getType() == BundleEvent.UPDATED) {
                 blockDeletion(previous);
             }
         });
 
-        assertThatThrownBy(() -> bundles.bring("two", jar("2.0.0")))
+        assertThatThrownBy(() -> bundles.install("two", jar("2.0.0")))
                 .hasMessageStartingWith(
                         "a has changed, but the next start of skepd may undo the change: cannot delete " + previous);
         assertThat(bundles.present().get("a").digest())
@@ -284,16 +284,16 @@ class LocalSwarmBundlesTest {
 
     @Test
     void changesAllBundlesOrNone() throws Exception {
-        bundles.bring(pair(1, TestJar.of("driver", "1.0.0")), Plugins.START_TIMEOUT, digest -> true);
+        bundles.install(pair(1, TestJar.of("driver", "1.0.0")), Plugins.START_TIMEOUT, digest -> true);
         Map<String, byte[]> broken = pair(2, TestJar.of("driver", "2.0.0").with("Bundle-Activator", "p.Missing"));
 
-        assertThatThrownBy(() -> bundles.bring(broken, Plugins.START_TIMEOUT, digest -> true))
+        assertThatThrownBy(() -> bundles.install(broken, Plugins.START_TIMEOUT, digest -> true))
                 .hasMessageStartingWith("driver 2.0.0 failed to start");
         assertThat(List.of("lib", "driver"))
                 .map(framework::bundle)
                 .allMatch(bundle -> bundle.getVersion().getMajor() == 1 && BundleStates.isRunning(bundle));
 
-        bundles.bring(pair(3, TestJar.of("driver", "3.0.0")), Plugins.START_TIMEOUT, digest -> true);
+        bundles.install(pair(3, TestJar.of("driver", "3.0.0")), Plugins.START_TIMEOUT, digest -> true);
         assertThat(bundles.present())
                 .isEqualTo(Map.of("lib", new State("lib3", ""), "driver", new State("driver3", "")));
     }
@@ -314,7 +314,7 @@ class LocalSwarmBundlesTest {
 
     @Test
     void failedUpdateOfALibraryRestartsItsDependents() throws Exception {
-        bundles.bring(pair(1, TestJar.of("driver", "1.0.0")), Plugins.START_TIMEOUT, digest -> true);
+        bundles.install(pair(1, TestJar.of("driver", "1.0.0")), Plugins.START_TIMEOUT, digest -> true);
         // The driver cannot run with the new version of the library.
         framework.context().addBundleListener((SynchronousBundleListener) event -> {
             if (event.getType() == BundleEvent.STARTED
@@ -325,7 +325,7 @@ class LocalSwarmBundlesTest {
             }
         });
 
-        assertThatThrownBy(() -> bundles.bring(
+        assertThatThrownBy(() -> bundles.install(
                         "next",
                         TestJar.of("lib", "1.1.0").exporting("p;version=1").bytes()))
                 .hasMessageStartingWith("driver 1.0.0 failed to start");
@@ -335,9 +335,9 @@ class LocalSwarmBundlesTest {
 
     @Test
     void dependentThatFailsInARollbackIsRetriedAndStopsNoOther() throws Exception {
-        bundles.bring("lib1", TestJar.of("lib", "1.0.0").exporting("p").bytes());
+        bundles.install("lib1", TestJar.of("lib", "1.0.0").exporting("p").bytes());
         for (String name : List.of("a", "b", "c")) {
-            bundles.bring(name, TestJar.of(name, "1.0.0").importing("p").bytes());
+            bundles.install(name, TestJar.of(name, "1.0.0").importing("p").bytes());
         }
         CompletableFuture<Void> repaired = new CompletableFuture<>();
         framework.context().addBundleListener((SynchronousBundleListener) event -> {
@@ -349,22 +349,22 @@ class LocalSwarmBundlesTest {
             }
         });
 
-        assertThatThrownBy(() -> bundles.bring(
+        assertThatThrownBy(() -> bundles.install(
                         "lib2", TestJar.of("lib", "2.0.0").exporting("p").bytes()))
                 .hasMessageStartingWith("b 1.0.0 failed to start");
 
         assertThat(List.of("lib", "a", "c")).map(framework::bundle).allMatch(BundleStates::isRunning);
         repaired.complete(null);
         await().atMost(1, TimeUnit.MINUTES)
-                .until(() -> bundles.present().get("b").trouble().isEmpty());
+                .until(() -> bundles.present().get("b").problem().isEmpty());
     }
 
     @Test
     void rollbackCompletesAfterADependentHasIgnoredInterrupts() throws Exception {
         byte[] library = TestJar.of("lib", "1.0.0").exporting("p").bytes();
-        bundles.bring("lib1", library);
+        bundles.install("lib1", library);
         for (String name : List.of("a", "b", "c")) {
-            bundles.bring(name, TestJar.of(name, "1.0.0").importing("p").bytes());
+            bundles.install(name, TestJar.of(name, "1.0.0").importing("p").bytes());
         }
         CompletableFuture<Void> repaired = new CompletableFuture<>();
         AtomicBoolean blocked = new AtomicBoolean();
@@ -378,14 +378,14 @@ class LocalSwarmBundlesTest {
         });
 
         try {
-            assertThatThrownBy(() -> bundles.bring(
+            assertThatThrownBy(() -> bundles.install(
                             "lib2",
                             TestJar.of("lib", "2.0.0").exporting("p").bytes(),
                             Plugins.START_TIMEOUT,
                             blocked::get))
                     .hasMessageContaining("was not undone");
-            assertThat(bundles.present().get("b").trouble()).isEqualTo("b is still starting");
-            assertThatThrownBy(() -> bundles.bring("lib1", library)).hasMessageContaining("b 1.0.0 is blocked");
+            assertThat(bundles.present().get("b").problem()).isEqualTo("b is still starting");
+            assertThatThrownBy(() -> bundles.install("lib1", library)).hasMessageContaining("b 1.0.0 is blocked");
             await().atMost(1, TimeUnit.MINUTES)
                     .until(() -> Stream.of("a", "c").map(framework::bundle).allMatch(BundleStates::isRunning));
         } finally {
@@ -393,15 +393,15 @@ class LocalSwarmBundlesTest {
         }
 
         await().atMost(1, TimeUnit.MINUTES).until(() -> framework.bundle("b").getState() == Bundle.ACTIVE);
-        bundles.bring("lib1", library);
+        bundles.install("lib1", library);
         assertThat(framework.bundle("lib").getVersion()).hasToString("1.0.0");
     }
 
     /** Starts an update of a library, and returns when the start of the dependent "b" blocks. */
     private FutureTask<Void> blockedUpdate(Predicate<String> isDesired) throws Exception {
-        bundles.bring("lib1", TestJar.of("lib", "1.0.0").exporting("p").bytes());
+        bundles.install("lib1", TestJar.of("lib", "1.0.0").exporting("p").bytes());
         for (String name : List.of("a", "b", "c")) {
-            bundles.bring(name, TestJar.of(name, "1.0.0").importing("p").bytes());
+            bundles.install(name, TestJar.of(name, "1.0.0").importing("p").bytes());
         }
         Semaphore start = new Semaphore(0);
         framework.context().addBundleListener((SynchronousBundleListener) event -> {
@@ -411,7 +411,7 @@ class LocalSwarmBundlesTest {
             }
         });
         FutureTask<Void> update = new FutureTask<>(() -> {
-            bundles.bring(
+            bundles.install(
                     Map.of("lib2", TestJar.of("lib", "2.0.0").exporting("p").bytes()),
                     Duration.ofMinutes(5),
                     isDesired);
@@ -430,7 +430,7 @@ class LocalSwarmBundlesTest {
 
         assertThat(update).succeedsWithin(1, TimeUnit.MINUTES);
         assertThat(List.of("lib", "a", "c")).map(framework::bundle).allMatch(BundleStates::isRunning);
-        assertThat(bundles.present().get("b").trouble()).isEqualTo("b is stopped");
+        assertThat(bundles.present().get("b").problem()).isEqualTo("b is stopped");
     }
 
     @Test

@@ -88,6 +88,7 @@ public final class LocalRoleController implements NodeFacts {
     }
 
     @Override
+    @SuppressWarnings("deprecation")
     public void told(Facts update) {
         synchronized (this) {
             // update.lasting() means that the session has outlasted any former leader, so the message is authoritative

@@ -70,7 +70,7 @@ record PluginSync(
         return HostPlugin.newBuilder()
                 .setId(plugin.getId())
                 .setDigest(plugin.getFile().getDigest())
-                .setProblem(truncate(state.trouble()))
+                .setProblem(truncate(state.problem()))
                 .setWaitingComponents(state.waiting().size())
                 .setWaitingReason(state.waiting().stream()
                         .findFirst()
@@ -136,7 +136,7 @@ record PluginSync(
                 Set<String> dependents = new HashSet<>();
                 group.forEach(plugin -> addDependents(plugin.getBundle(), dependents));
                 onRestart.accept(dependents);
-                bundles.bring(jars, startTimeout, isDesired);
+                bundles.install(jars, startTimeout, isDesired);
                 LOG.info("Installed plug-in {} from the swarm", names);
             }
             return Optional.empty();

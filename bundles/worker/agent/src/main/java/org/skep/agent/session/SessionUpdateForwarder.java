@@ -61,7 +61,7 @@ public final class SessionUpdateForwarder {
         Certificate certificate = message.getNode().getCertificate();
         IssuanceStatus.State issuanceState = certificate.getStatus().getState();
         managers.ifPresent(present -> present.update(managersOf(message)));
-        listener.ifPresent(present -> present.told(new NodeFacts.Facts(
+        listener.ifPresent(present -> present.onUpdate(new NodeFacts.Facts(
                 message.getNode().getMeta().getVersion().getIndex(),
                 update.authoritative(),
                 message.getNode().getRole() == NodeRole.NODE_ROLE_MANAGER,
