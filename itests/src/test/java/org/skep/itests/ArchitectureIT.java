@@ -325,4 +325,38 @@ class ArchitectureIT {
         assertThat(exporters)
                 .allSatisfy((name, bundles) -> assertThat(bundles).as(name).hasSize(1));
     }
+
+    /** Each class in the list is an obstacle to changes of {@code control}. Prefer the client side or the plug-in API. */
+    @Test
+    void featuresUseOnlyTheListedServerClasses() throws IOException {
+        Path features = Distribution.sources().resolve("bundles/features");
+        Pattern serverClass = Pattern.compile("org\\.skep\\.control\\.server\\.([a-z.]*[A-Z]\\w*)");
+        Set<String> used = new TreeSet<>();
+        for (Path source : mainSources()) {
+            if (source.startsWith(features)) {
+                serverClass
+                        .matcher(Files.readString(source))
+                        .results()
+                        .forEach(match -> used.add(features.relativize(source).getName(0) + " " + match.group(1)));
+            }
+        }
+
+        assertThat(used)
+                .containsExactlyInAnyOrderElementsOf(Files.readAllLines(
+                        Distribution.sources().resolve("itests/src/test/resources/server-imports.txt")));
+    }
+
+    @Test
+    void controlDoesNotGrow() throws IOException {
+        int lines = 0;
+        for (Path source : mainSources()) {
+            if (source.startsWith(Distribution.sources().resolve("bundles/manager/control"))) {
+                lines += Files.readAllLines(source).size();
+            }
+        }
+
+        assertThat(lines)
+                .as("lines of control; a feature belongs in its own bundle")
+                .isBetween(1, 25_000);
+    }
 }
