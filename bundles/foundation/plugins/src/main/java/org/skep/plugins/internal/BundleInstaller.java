@@ -332,9 +332,20 @@ public final class BundleInstaller {
         return tasks.isBlocked(name);
     }
 
+    /** The framework can neither stop nor refresh a bundle while the bundle's activator runs. */
+    void requireNotBlocked(Bundle bundle) {
+        if (BundleStates.isChanging(bundle) && isBlocked(bundle.getSymbolicName())) {
+            throw SkepException.state(
+                    BundleTransaction.BUSY,
+                    name(bundle) + " is blocked, and ignores interrupts",
+                    "wait until it continues, or restart skepd on that node");
+        }
+    }
+
     synchronized List<String> uninstall(Bundle bundle) throws InterruptedException {
         starter.cancel(bundle);
         return locked(() -> {
+            requireNotBlocked(bundle);
             String name = name(bundle);
             boolean restartsInstaller = restartsInstaller(bundle);
             stopAndUninstall(bundle);

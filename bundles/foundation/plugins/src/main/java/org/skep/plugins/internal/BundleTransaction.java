@@ -109,16 +109,12 @@ final class BundleTransaction {
                 .toList();
     }
 
-    /** The framework can neither stop nor refresh a bundle while the bundle's activator runs. */
     private void requireNoneBlocked() {
-        for (Bundle bundle : wiring.getDependencyClosure(bundles.values())) {
-            if (BundleStates.isChanging(bundle) && installer.isBlocked(bundle.getSymbolicName())) {
-                replacements.forEach(each -> each.previous().restoreFile());
-                throw SkepException.state(
-                        BUSY,
-                        BundleInstaller.name(bundle) + " is blocked, and ignores interrupts",
-                        "wait until it continues, or restart skepd on that node");
-            }
+        try {
+            wiring.getDependencyClosure(bundles.values()).forEach(installer::requireNotBlocked);
+        } catch (SkepException e) {
+            replacements.forEach(each -> each.previous().restoreFile());
+            throw e;
         }
     }
 

@@ -240,8 +240,9 @@ public final class LocalSwarmBundles implements SwarmBundles {
         Optional<Bundle> existing = installer.find(name).filter(files::isSwarmPlugin);
         if (existing.isPresent()) {
             planner.planUninstall(existing.get());
-            files.delete(name);
+            // The files mark the bundle as a swarm plug-in, so that a failed removal is repeated.
             installer.uninstall(existing.get());
+            files.delete(name);
             failedUpdates.clear();
         }
     }

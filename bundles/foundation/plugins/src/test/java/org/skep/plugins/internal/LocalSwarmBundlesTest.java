@@ -22,6 +22,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -367,22 +368,11 @@ class LocalSwarmBundlesTest {
             bundles.install(name, TestJar.of(name, "1.0.0").importing("p").bytes());
         }
         CompletableFuture<Void> repaired = new CompletableFuture<>();
-        AtomicBoolean blocked = new AtomicBoolean();
-        framework.context().addBundleListener((SynchronousBundleListener) event -> {
-            if (event.getType() == BundleEvent.STARTING
-                    && event.getBundle().getSymbolicName().equals("b")) {
-                blocked.set(true);
-                repaired.join();
-                Thread.interrupted();
-            }
-        });
+        BooleanSupplier blocked = blockStartOfB(repaired);
 
         try {
             assertThatThrownBy(() -> bundles.install(
-                            "lib2",
-                            TestJar.of("lib", "2.0.0").exporting("p").bytes(),
-                            Plugins.START_TIMEOUT,
-                            blocked::get))
+                            "lib2", TestJar.of("lib", "2.0.0").exporting("p").bytes(), Plugins.START_TIMEOUT, blocked))
                     .hasMessageContaining("was not undone");
             assertThat(bundles.present().get("b").problem()).isEqualTo("b is still starting");
             assertThatThrownBy(() -> bundles.install("lib1", library)).hasMessageContaining("b 1.0.0 is blocked");
@@ -444,5 +434,41 @@ class LocalSwarmBundlesTest {
         bundles.remove("b");
         assertThat(bundles.present())
                 .isEqualTo(Map.of("lib", new State("lib2", ""), "a", new State("a", ""), "c", new State("c", "")));
+    }
+
+    @Test
+    void failedRemovalCanBeRepeated() throws Exception {
+        bundles.install("lib1", TestJar.of("lib", "1.0.0").exporting("p").bytes());
+        bundles.install("b", TestJar.of("b", "1.0.0").importing("p").bytes());
+        CompletableFuture<Void> repaired = new CompletableFuture<>();
+        BooleanSupplier blocked = blockStartOfB(repaired);
+        byte[] next = TestJar.of("lib", "2.0.0").exporting("p").bytes();
+
+        try {
+            assertThatThrownBy(() -> bundles.install("lib2", next, Plugins.START_TIMEOUT, blocked))
+                    .isInstanceOf(SkepException.class);
+            assertThatThrownBy(() -> bundles.remove("b")).isInstanceOf(SkepException.class);
+            assertThat(bundles.present()).containsKey("b");
+        } finally {
+            repaired.complete(null);
+        }
+
+        await().atMost(1, TimeUnit.MINUTES).until(() -> !BundleStates.isChanging(framework.bundle("b")));
+        bundles.remove("b");
+        assertThat(framework.bundle("b")).isNull();
+    }
+
+    /** The start ignores interrupts. Returns whether the start has begun. */
+    private BooleanSupplier blockStartOfB(CompletableFuture<Void> repaired) {
+        AtomicBoolean blocked = new AtomicBoolean();
+        framework.context().addBundleListener((SynchronousBundleListener) event -> {
+            if (event.getType() == BundleEvent.STARTING
+                    && event.getBundle().getSymbolicName().equals("b")) {
+                blocked.set(true);
+                repaired.join();
+                Thread.interrupted();
+            }
+        });
+        return blocked::get;
     }
 }
