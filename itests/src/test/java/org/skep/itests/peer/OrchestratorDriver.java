@@ -25,9 +25,6 @@ public abstract class OrchestratorDriver {
     /** Creates objects in concurrent sessions, sequentially within each session. */
     public abstract void writeMany(VirtualHost via, String prefix, int sessions, int writesPerSession);
 
-    /** Reads and validates a Compose file on the host without deploying it. */
-    public abstract void validate(VirtualHost via, Path file);
-
     /** Returns extra flags for {@code service create} that exclude unrelated work from the measurement. */
     public abstract List<String> serviceCreateFlags();
 

@@ -1,7 +1,6 @@
 package org.skep.itests.peer;
 
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -51,12 +50,6 @@ public final class Skep extends OrchestratorDriver {
                             via.skepd().shell().skepCommand("source -"))
                     .expectSuccess();
         });
-    }
-
-    @Override
-    public void validate(VirtualHost via, Path file) {
-        run(via, List.of("stack", "diff", "--resolve-image=never", "-c", file.toString(), "checked"))
-                .expectSuccess();
     }
 
     @Override

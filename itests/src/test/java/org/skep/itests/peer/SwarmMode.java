@@ -49,12 +49,6 @@ public final class SwarmMode extends OrchestratorDriver {
         return via.run(requests.getBytes(StandardCharsets.UTF_8), Duration.ofMinutes(5), List.of("curl", "-K", "-"));
     }
 
-    /** Swarm mode can validate a file only by printing its merged form. */
-    @Override
-    public void validate(VirtualHost via, Path file) {
-        run(via, List.of("stack", "config", "-c", file.toString())).expectSuccess();
-    }
-
     /** Other managers may not have the stack's new network yet when its services are created. */
     @Override
     boolean isRetryable(Result deploy) {
