@@ -3,6 +3,10 @@ package org.skep.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.api.testing.Eventually.eventually;
 
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +15,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.skep.agent.state.TaskStateStore;
 import org.skep.agent.support.BootId;
 import org.skep.agent.support.DriverRegistry;
@@ -465,5 +472,30 @@ class WorkerTest extends WorkerTestBase {
                         && manager.status("t1")
                                 .filter(status -> status.getContainer().getPid() > firstPid)
                                 .isPresent());
+    }
+
+    /** Each report is a Raft entry. The test's clock stands still, so the start cannot wait for a timer either. */
+    @Test
+    void startOfATaskTakesOneReportAndNoSyncedWrite(@TempDir Path directory) throws IOException {
+        Path events = directory.resolve("events.jfr");
+        Path synced = stateDir.resolve("synced");
+        eventually("connected", manager::connected);
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+            manager.assign(task("t1"));
+            await("t1", TaskState.RUNNING);
+            // Shows that the recording detects a synced write.
+            try (FileChannel file = FileChannel.open(Files.createFile(synced))) {
+                file.force(true);
+            }
+            recording.dump(events);
+        }
+
+        assertThat(manager.states("t1")).containsExactly(TaskState.RUNNING);
+        assertThat(RecordingFile.readAllEvents(events))
+                .map(event -> event.getString("path"))
+                .filteredOn(path -> path.startsWith(stateDir.toString()))
+                .containsExactly(synced.toString());
     }
 }
