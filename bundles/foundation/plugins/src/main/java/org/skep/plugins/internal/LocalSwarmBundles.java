@@ -240,7 +240,7 @@ public final class LocalSwarmBundles implements SwarmBundles {
         Optional<Bundle> existing = installer.find(name).filter(files::isSwarmPlugin);
         if (existing.isPresent()) {
             planner.planUninstall(existing.get());
-            // The files mark the bundle as a swarm plug-in, so that a failed removal is repeated.
+            files.beginRemoval(name);
             installer.uninstall(existing.get());
             files.delete(name);
             failedUpdates.clear();

@@ -46,10 +46,10 @@ final class PluginFiles {
         write(markerFile(name), digest.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Returns the digest in the marker file, or an empty string. */
+    /** Returns the digest of the stored jar, or an empty string. */
     String digest(String name) {
         try {
-            return Files.readString(markerFile(name));
+            return Files.exists(file(name)) ? Files.readString(markerFile(name)) : "";
         } catch (NoSuchFileException e) {
             return "";
         } catch (IOException e) {
@@ -119,6 +119,7 @@ final class PluginFiles {
 
     /** Durably stores the jar, replacing any earlier version. */
     PreviousVersion save(BundleFile bundle) {
+
         return save(bundle, Optional.empty());
     }
 
@@ -167,13 +168,21 @@ final class PluginFiles {
         }
     }
 
+    /** Lets a restart complete the removal. The marker stays, so that this daemon can repeat a removal that fails. */
+    void beginRemoval(String name) {
+        delete(file(name));
+    }
+
     void delete(String name) {
+        delete(file(name));
+        delete(markerFile(name));
+    }
+
+    private static void delete(Path file) {
         try {
-            Files.deleteIfExists(file(name));
-            Files.deleteIfExists(markerFile(name));
+            Files.deleteIfExists(file);
         } catch (IOException e) {
-            throw SkepException.resource(
-                    "BUNDLE_NOT_DELETED", "cannot delete " + file(name) + ": " + IoReasons.of(e), "", e);
+            throw SkepException.resource("BUNDLE_NOT_DELETED", "cannot delete " + file + ": " + IoReasons.of(e), "", e);
         }
     }
 

@@ -223,6 +223,8 @@ class LocalSwarmBundlesTest {
 
     @Test
     void keepsLocallyInstalledBundle() throws Exception {
+        // A restart during the removal of a swarm plug-in leaves its marker behind.
+        new PluginFiles(stateDir).markAsSwarmPlugin("a", "");
         plugins.install("a.jar", jar("1.0.0"), Plugins.START_TIMEOUT).apply();
 
         assertThat(bundles.present()).isEmpty();
@@ -449,6 +451,9 @@ class LocalSwarmBundlesTest {
                     .isInstanceOf(SkepException.class);
             assertThatThrownBy(() -> bundles.remove("b")).isInstanceOf(SkepException.class);
             assertThat(bundles.present()).containsKey("b");
+            assertThat(stateDir.resolve("bundles/b.jar"))
+                    .as("the next daemon would install the jar")
+                    .doesNotExist();
         } finally {
             repaired.complete(null);
         }
