@@ -326,7 +326,7 @@ class ArchitectureIT {
                 .allSatisfy((name, bundles) -> assertThat(bundles).as(name).hasSize(1));
     }
 
-    /** Each class in the list is an obstacle to changes of {@code control}. Prefer the client side or the plug-in API. */
+    /** Each listed class restricts changes of {@code control}. Prefer the client side or the plug-in API. */
     @Test
     void featuresUseOnlyTheListedServerClasses() throws IOException {
         Path features = Distribution.sources().resolve("bundles/features");

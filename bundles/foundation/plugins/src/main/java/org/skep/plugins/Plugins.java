@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.skep.api.node.SwarmBundles.Drivers;
 
 /**
- * Manages the bundles of this node. Methods return a plan; nothing changes until {@link BundleChange#apply} is called. A
- * bundle is identified by its ID or symbolic name.
+ * Manages the bundles of this node. Methods return a plan; nothing changes until {@link BundleChange#apply} is called.
+ * A bundle is identified by its ID or symbolic name.
  *
  * <p>All methods report errors as {@link org.skep.api.SkepException}.
  */

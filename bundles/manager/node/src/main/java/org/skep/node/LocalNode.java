@@ -41,8 +41,8 @@ import org.skep.store.StoredLog;
 import org.skep.store.backup.Backup;
 
 /**
- * Implements {@link SwarmLifecycle} for this node. It resumes the node's roles when the daemon starts, and initializes, joins
- * and leaves swarms.
+ * Implements {@link SwarmLifecycle} for this node. It resumes the node's roles when the daemon starts, and initializes,
+ * joins and leaves swarms.
  */
 @Component(immediate = true)
 public final class LocalNode implements SwarmLifecycle {
