@@ -135,7 +135,9 @@ class FeatureBundlesIT {
     /** Reads the names from the source tree, so that the test includes each new feature. */
     private static List<String> featureBundles() throws IOException {
         try (Stream<Path> modules = Files.list(Distribution.sources().resolve("bundles/features"))) {
-            return modules.filter(module -> Files.exists(module.resolve("pom.xml")))
+            Path pluginHost = Distribution.sources().resolve("bundles/interfaces/plugin-host");
+            return Stream.concat(modules, Stream.of(pluginHost))
+                    .filter(module -> Files.exists(module.resolve("pom.xml")))
                     .map(module -> "org.skep." + module.getFileName().toString().replace('-', '.'))
                     .filter(bundle -> !NOT_STOPPED.contains(bundle))
                     .sorted()
