@@ -38,7 +38,7 @@ public final class OnDemandJobs {
     }
 
     /** Returns whether the change would start the job at once, only because the job's schedule is removed. */
-    private static boolean losesSchedule(ServiceSpec before, ServiceSpec after) {
+    public static boolean losesSchedule(ServiceSpec before, ServiceSpec after) {
         return isOnDemand(before)
                 && hasSchedule(before)
                 && !isOnDemand(after)

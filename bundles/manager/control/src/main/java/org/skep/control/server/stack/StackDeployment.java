@@ -423,6 +423,13 @@ public final class StackDeployment {
             addChange(same && !retried ? Action.NONE : Action.UPDATE, service, before, newTasks && !forNextExecution);
             return new WrittenService(service.getId(), existing, resolved);
         }
+        // In a Compose file, the schedule also sets the mode.
+        if (mode != Mode.ROLLBACK && OnDemandJobs.losesSchedule(before, resolved)) {
+            throw SkepException.user(
+                    "SCHEDULE_REMOVED",
+                    "without its schedule, the job would run continuously, as a service",
+                    "set x-skep.on-demand to true, or remove the job with \"service rm\" first");
+        }
         // A service cannot change its mode, so the service is recreated.
         existing.ifPresent(service -> ServiceWriter.remove(tx, service));
         Service service = serviceWriter.create(tx, Ids.random(), resolved, by);

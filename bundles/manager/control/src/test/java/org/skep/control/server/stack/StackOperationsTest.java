@@ -1,6 +1,7 @@
 package org.skep.control.server.stack;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.control.server.ManagerFixture.assertRefused;
 import static org.skep.control.testing.Users.ANN;
 
@@ -718,5 +719,13 @@ class StackOperationsTest {
                         ReplicatedJob.newBuilder().setMaxConcurrent(1).setTotalCompletions(1))
                 .getAnnotationsBuilder()
                 .putAllLabels(labels)));
+    }
+
+    @Test
+    void jobThatLosesItsScheduleDoesNotBecomeAService() {
+        deploy(job(Map.of("skep.schedule", "@daily")));
+
+        assertThatThrownBy(() -> deploy(shop())).hasMessageContaining("would run continuously");
+        assertThat(web().getSpec().hasReplicatedJob()).isTrue();
     }
 }
