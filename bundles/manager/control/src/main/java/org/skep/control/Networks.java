@@ -100,7 +100,7 @@ public final class Networks extends ObjectReader<Network> {
             return network.getSpansSwarm() ? Optional.empty() : withTimeout(() -> standalone.map(request));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Optional.empty();
+            throw SkepException.state(ErrorCodes.INTERRUPTED, "interrupted while waiting for the Docker Engine", "");
         } catch (RuntimeException e) {
             LOG.debug("Cannot reach the engine", e);
             return Optional.empty();

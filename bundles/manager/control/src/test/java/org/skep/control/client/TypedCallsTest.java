@@ -265,15 +265,30 @@ class TypedCallsTest {
     @Test
     @Timeout(60)
     void engineThatHangsDoesNotBlockTheRemovalOfANetwork() {
-        Semaphore response = new Semaphore(0);
-        StandaloneNetworks engine = (StandaloneNetworks) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {StandaloneNetworks.class}, (proxy, method, arguments) -> {
-                    response.acquire();
-                    return null;
-                });
-
-        new Networks(api, Optional.of(engine)).remove("x");
+        new Networks(api, Optional.of(hangingEngine(() -> {}))).remove("x");
 
         assertThat(requests).contains("RemoveNetwork");
+    }
+
+    @Test
+    @Timeout(60)
+    void interruptDuringTheWaitForTheEngineKeepsTheNetwork() {
+        Networks networks = new Networks(api, Optional.of(hangingEngine(Thread.currentThread()::interrupt)));
+
+        try {
+            assertThatThrownBy(() -> networks.remove("x")).hasMessageContaining("waiting for the Docker Engine");
+        } finally {
+            Thread.interrupted();
+        }
+        assertThat(requests).doesNotContain("RemoveNetwork");
+    }
+
+    private StandaloneNetworks hangingEngine(Runnable onRequest) {
+        return (StandaloneNetworks) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {StandaloneNetworks.class}, (proxy, method, arguments) -> {
+                    onRequest.run();
+                    new Semaphore(0).acquire();
+                    return null;
+                });
     }
 }
