@@ -134,6 +134,7 @@
     <httpcore.version>5.4.4</httpcore.version>
     <commons-codec.version>1.22.1</commons-codec.version>
     <dnsjava.version>3.7.1</dnsjava.version>
+    <immutables.version>2.10.1</immutables.version>
     <jackson.version>2.23.1</jackson.version>
     <acme4j.version>4.0.0</acme4j.version>
     <jgit.version>7.8.1.202611041320-r</jgit.version>
@@ -736,6 +737,13 @@
         <groupId>com.github.docker-java</groupId>
         <artifactId>docker-java-transport</artifactId>
         <version>${docker-java.version}</version>
+      </dependency>
+      <!-- The compiler warns if the annotations of docker-java-transport are missing. -->
+      <dependency>
+        <groupId>org.immutables</groupId>
+        <artifactId>value-annotations</artifactId>
+        <version>${immutables.version}</version>
+        <scope>provided</scope>
       </dependency>
       <dependency>
         <groupId>com.github.docker-java</groupId>

@@ -1,6 +1,7 @@
 package org.skep.overlay;
 
 import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.transport.DockerHttpClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -107,13 +108,14 @@ public final class OverlayDriver implements NetworkDriver, Departure {
     @Activate
     public OverlayDriver(
             @Reference DockerClient engine,
+            @Reference DockerHttpClient transport,
             @Reference HostSupportCheck hostSupport,
             @Reference WireGuardKeyPublisher keyPublisher) {
         this(
                 new LinuxHostSystem(),
                 new EngineBridges(engine),
                 new EngineContainerMonitor(engine),
-                new EngineSandboxes(engine),
+                new EngineSandboxes(engine, transport),
                 hostSupport,
                 keyPublisher);
     }

@@ -10,6 +10,7 @@ import com.github.dockerjava.core.DefaultDockerClientConfig;
 import com.github.dockerjava.core.DockerClientImpl;
 import com.github.dockerjava.core.RemoteApiVersion;
 import com.github.dockerjava.httpclient5.ApacheDockerHttpClient;
+import com.github.dockerjava.transport.DockerHttpClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The Docker client that all bundles of this node share. It connects on first use. */
-@Component(service = {DockerClient.class, EngineClient.class})
-public final class EngineClient extends DockerClientDelegate {
+@Component(service = {DockerClient.class, DockerHttpClient.class, EngineClient.class})
+public final class EngineClient extends DockerClientDelegate implements DockerHttpClient {
 
     private static final Logger LOG = LoggerFactory.getLogger(EngineClient.class);
 
@@ -58,15 +59,19 @@ public final class EngineClient extends DockerClientDelegate {
         // Get the version before taking the lock, because negotiation may send a request to the engine.
         RemoteApiVersion negotiated = versionNegotiator.get();
         synchronized (this) {
-            if (closed) {
-                throw new IllegalStateException("the engine's client is closed");
-            }
-            if (client == null || !negotiated.equals(clientVersion)) {
+            if (closed || client == null || !negotiated.equals(clientVersion)) {
                 client = connect(negotiated);
                 clientVersion = negotiated;
             }
             return client;
         }
+    }
+
+    /** Sends a request without the library's models. The path must not have an API version. */
+    @Override
+    public Response execute(Request request) {
+        String path = "/" + versionNegotiator.get().asWebPathPart() + request.path();
+        return transport().execute(Request.builder().from(request).path(path).build());
     }
 
     /** Returns the logins that {@code docker login} has stored for the daemon's user, by registry address. */
@@ -102,13 +107,20 @@ public final class EngineClient extends DockerClientDelegate {
                 .withDockerConfig(dockerConfigDirectory())
                 .withApiVersion(negotiated)
                 .build();
+        return DockerClientImpl.getInstance(config, transport());
+    }
+
+    private synchronized DockerHttpClient transport() {
+        if (closed) {
+            throw new IllegalStateException("the engine's client is closed");
+        }
         if (transport == null) {
             transport = new ApacheDockerHttpClient.Builder()
-                    .dockerHost(config.getDockerHost())
+                    .dockerHost(address.uri())
                     .sslConfig(address.isLocal() ? EngineClient::placeholderSslContext : null)
                     .build();
         }
-        return DockerClientImpl.getInstance(config, transport);
+        return transport;
     }
 
     /**
