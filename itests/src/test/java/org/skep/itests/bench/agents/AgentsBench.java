@@ -120,7 +120,8 @@ public final class AgentsBench {
         long begin = System.nanoTime();
         List<SimulatedAgent> agents = SimulatedWorkers.join(joiner, workers, scheduler, progress);
         printResult(workers + " workers join", workers / secondsSince(begin), "/s");
-        manager.skep("service create --detach --name web --replicas 10 --publish 18080:80 busybox sleep 1000");
+        manager.skep(
+                "service create -d --no-resolve-image --name web --replicas 10 --publish 18080:80 busybox sleep 1000");
         progress.awaitRunning(10, TIMEOUT);
         return agents;
     }
@@ -129,7 +130,7 @@ public final class AgentsBench {
         int replicas = tasks / SERVICES;
         int expected = progress.running() + count * replicas;
         for (int i = 0; i < count; i++) {
-            manager.skep("service create --detach --name s%d --replicas %d busybox sleep 1000"
+            manager.skep("service create -d --no-resolve-image --name s%d --replicas %d busybox sleep 1000"
                     .formatted(services++, replicas));
         }
         progress.awaitRunning(expected, TIMEOUT);
