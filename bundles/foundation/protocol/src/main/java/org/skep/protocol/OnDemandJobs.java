@@ -10,7 +10,7 @@ public final class OnDemandJobs {
 
     private static final String ON_DEMAND = "skep.on-demand";
 
-    /** Marks a job that a deploy has made on-demand, although the file does not say so. */
+    /** Marks a job that is on-demand only because it has lost its schedule. */
     private static final String UNSCHEDULED = "org.skep.unscheduled";
 
     private OnDemandJobs() {}
@@ -37,35 +37,27 @@ public final class OnDemandJobs {
                 .equals("true");
     }
 
-    /** Returns whether the change would start the job at once, only because the job's schedule is removed. */
+    /**
+     * Returns whether the change would start the job only because the job has no schedule any more. A change that
+     * keeps the mark and removes the on-demand label is deliberate, because files have neither.
+     */
     public static boolean losesSchedule(ServiceSpec before, ServiceSpec after) {
-        return isOnDemand(before)
-                && hasSchedule(before)
+        boolean onlyScheduled =
+                isJob(before) && hasSchedule(before) && !before.getAnnotations().containsLabels(ON_DEMAND);
+        return (onlyScheduled || isUnscheduled(before))
                 && !isOnDemand(after)
-                && !before.getAnnotations().containsLabels(ON_DEMAND)
-                && !after.getAnnotations().containsLabels(ON_DEMAND);
+                && !after.getAnnotations().containsLabels(ON_DEMAND)
+                && !after.getAnnotations().containsLabels(UNSCHEDULED);
     }
 
     /** Returns the changed specification, as an on-demand job if the job {@linkplain #losesSchedule loses its schedule}. */
     public static ServiceSpec withoutUnintendedRun(ServiceSpec before, ServiceSpec after) {
-        if (!losesSchedule(before, after)) {
-            return after;
-        }
         ServiceSpec.Builder changed = after.toBuilder();
-        changed.getAnnotationsBuilder().putLabels(ON_DEMAND, "true");
-        return changed.build();
-    }
-
-    /** Like {@link #withoutUnintendedRun}, and keeps the job on-demand when the same file is deployed again. */
-    public static ServiceSpec forDeploy(ServiceSpec before, ServiceSpec requested) {
-        boolean staysUnscheduled = isUnscheduled(before)
-                && !isOnDemand(requested)
-                && !requested.getAnnotations().containsLabels(ON_DEMAND);
-        if (!isJob(requested) || !(staysUnscheduled || losesSchedule(before, requested))) {
-            return requested;
+        if (isJob(after) && losesSchedule(before, after)) {
+            changed.getAnnotationsBuilder().putLabels(ON_DEMAND, "true").putLabels(UNSCHEDULED, "true");
+        } else if (!after.getAnnotations().getLabelsOrDefault(ON_DEMAND, "").equals("true")) {
+            changed.getAnnotationsBuilder().removeLabels(UNSCHEDULED);
         }
-        ServiceSpec.Builder changed = requested.toBuilder();
-        changed.getAnnotationsBuilder().putLabels(ON_DEMAND, "true").putLabels(UNSCHEDULED, "true");
         return changed.build();
     }
 

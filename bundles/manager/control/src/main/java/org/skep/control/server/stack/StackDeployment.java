@@ -377,8 +377,8 @@ public final class StackDeployment {
                 service -> members.requireMember("service", service.getSpec().getAnnotations()));
         return store(
                 existing,
-                existing.map(service ->
-                                OnDemandJobs.forDeploy(service.getSpec(), ManagedScaling.keep(tx, service, resolved)))
+                existing.map(service -> OnDemandJobs.withoutUnintendedRun(
+                                service.getSpec(), ManagedScaling.keep(tx, service, resolved)))
                         .orElse(resolved),
                 mode);
     }

@@ -87,7 +87,12 @@ class JobRunsTest {
         assertThat(update(job())).isEqualTo(running);
         assertThat(stored().getSpec().getAnnotations().getLabelsMap()).containsEntry("skep.on-demand", "true");
 
-        JobStatus status = update(job());
+        assertThat(update(job())).as("the same file, from Docker's client").isEqualTo(running);
+
+        ServiceSpec.Builder withoutLabel = stored().getSpec().toBuilder();
+        withoutLabel.getAnnotationsBuilder().removeLabels("skep.on-demand");
+        JobStatus status = update(withoutLabel.build());
+        assertThat(stored().getSpec().getAnnotations().getLabelsMap()).isEmpty();
         assertThat(status.getJobIteration().getIndex()).isEqualTo(2);
         assertThat(status.getRunsList()).isEmpty();
         assertRefused("NOT_ON_DEMAND", "cannot run service report", this::startRun);

@@ -709,6 +709,7 @@ class StackOperationsTest {
         deploy(job(Map.of()));
         assertThat(OnDemandJobs.isOnDemand(web().getSpec())).isTrue();
         assertThat(deploy(job(Map.of()))).isEmpty();
+        assertRefused("SCHEDULE_REMOVED", "would run continuously", () -> deploy(shop()));
 
         deploy(job(Map.of("skep.on-demand", "false")));
         assertThat(OnDemandJobs.isOnDemand(web().getSpec())).isFalse();
