@@ -2,13 +2,12 @@ package org.skep.runtime.docker.container;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.skep.api.network.PredefinedNetworks;
 import org.skep.api.runtime.PublishedPort;
 import org.skep.api.runtime.TaskDescription;
@@ -131,26 +130,29 @@ record ContainerSnapshot(JsonNode inspected) {
         }
         return inspected.at("/NetworkSettings/Ports").properties().stream()
                 .flatMap(port -> published(port.getKey(), port.getValue()).stream())
-                .sorted(Comparator.comparingInt(PublishedPort::target).thenComparing(PublishedPort::protocol))
+                .sorted(Comparator.comparingInt(PublishedPort::target)
+                        .thenComparing(PublishedPort::protocol)
+                        .thenComparing(PublishedPort::address)
+                        .thenComparingInt(PublishedPort::published))
                 .toList();
     }
 
-    /** Returns one port per host address. The engine's separate IPv4 and IPv6 wildcard bindings count as one. */
-    private static Collection<PublishedPort> published(String port, JsonNode bindings) {
+    /** Omits the IPv6 wildcard bindings that the engine adds to IPv4 wildcard bindings. */
+    private static List<PublishedPort> published(String port, JsonNode bindings) {
         String[] numberAndProtocol = port.toUpperCase(Locale.ROOT).split("/", 2);
-        Map<String, PublishedPort> byAddress = new TreeMap<>();
+        boolean hasIpv4Wildcard = bindings.findValuesAsText("HostIp").contains("0.0.0.0");
+        List<PublishedPort> ports = new ArrayList<>();
         for (JsonNode binding : bindings) {
             String ip = binding.path("HostIp").asText("");
-            String address = WILDCARD_ADDRESSES.contains(ip) ? "" : ip;
-            byAddress.putIfAbsent(
-                    address,
-                    new PublishedPort(
-                            PublishedPort.Protocol.valueOf(numberAndProtocol[1]),
-                            Integer.parseInt(numberAndProtocol[0]),
-                            binding.path("HostPort").asInt(),
-                            address));
+            if (!hasIpv4Wildcard || !ip.equals("::")) {
+                ports.add(new PublishedPort(
+                        PublishedPort.Protocol.valueOf(numberAndProtocol[1]),
+                        Integer.parseInt(numberAndProtocol[0]),
+                        binding.path("HostPort").asInt(),
+                        WILDCARD_ADDRESSES.contains(ip) ? "" : ip));
+            }
         }
-        return byAddress.values();
+        return ports;
     }
 
     private JsonNode state() {
