@@ -25,11 +25,17 @@ record RebootRequirement(Path root) {
     /** Minimal Red Hat systems have only the subcommand. DNF also exits with 1 if the subcommand is missing. */
     private boolean dnfRequiresReboot() throws IOException, InterruptedException {
         Path dnf = root.resolve("usr/bin/dnf");
-        return Files.isExecutable(dnf)
-                && new Program(Path.of("env"))
-                        .run("LC_ALL=C", dnf.toString(), "--disablerepo=*", "needs-restarting", "-r")
-                        .output()
-                        .contains("Reboot is required");
+        if (!Files.isExecutable(dnf)) {
+            return false;
+        }
+        Program.Result result = new Program(Path.of("env"))
+                .run("LC_ALL=C", dnf.toString(), "--disablerepo=*", "needs-restarting", "-r");
+        if (result.status() != 0 && !result.output().contains("Reboot is required")) {
+            throw new IOException(
+                    "dnf needs-restarting, which needs the package dnf-plugins-core or dnf5-plugins, failed: "
+                            + result.output().lines().findFirst().orElse("exit status " + result.status()));
+        }
+        return result.status() != 0;
     }
 
     /** A minimal system has neither the hook that creates the file after a kernel update, nor the program. */

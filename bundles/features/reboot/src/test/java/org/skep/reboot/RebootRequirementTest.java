@@ -1,6 +1,7 @@
 package org.skep.reboot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,10 @@ class RebootRequirementTest {
         assertThat(new RebootRequirement(root).exists()).isTrue();
 
         Files.writeString(dnf.resolveSibling("dnf.out"), "No such command: needs-restarting.");
+        assertThatThrownBy(new RebootRequirement(root)::exists)
+                .hasMessageContainingAll("No such command", "dnf-plugins-core");
+
+        Files.writeString(dnf, "#!/bin/sh\n");
         assertThat(new RebootRequirement(root).exists()).isFalse();
     }
 }
