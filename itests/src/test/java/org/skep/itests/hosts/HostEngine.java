@@ -23,7 +23,7 @@ public final class HostEngine {
     private final VirtualHost host;
     private final String cgroup;
     private String searchPath = System.getenv("PATH");
-    private String configurationJson = "{}";
+    private String configurationJson = "{\"features\": {\"containerd-snapshotter\": false}}";
     private Process process;
 
     HostEngine(VirtualHost host, String cgroup) {
