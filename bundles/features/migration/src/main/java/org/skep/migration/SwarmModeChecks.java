@@ -37,6 +37,8 @@ record SwarmModeChecks(SwarmModeState source, Findings findings) {
                 .filter(service -> service.spec()
                         .at("TaskTemplate.Resources.Limits.MemoryBytes")
                         .isPresent())
+                .filter(service -> service.tasks().stream()
+                        .anyMatch(task -> task.isActive() && task.nodeId().equals(node.id())))
                 .findFirst()
                 .ifPresent(service -> findings.refuse(
                         "node " + node.hostname() + " cannot enforce memory limits, such as that of service "
