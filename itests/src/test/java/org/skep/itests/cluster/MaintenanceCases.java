@@ -151,6 +151,27 @@ abstract class MaintenanceCases extends SharedSwarmCases {
     }
 
     @Test
+    void doctorFindsClosedRoutePortsFromAnyManager() {
+        FaultySite.createRouted(swarm, "");
+        VirtualHost host = swarm.leader();
+        host.run(
+                        "nft",
+                        "add table inet test; add chain inet test in { type filter hook input priority 0; };"
+                                + " add rule inet test in iifname != lo tcp dport 443 drop")
+                .expectSuccess();
+        try {
+            for (VirtualHost via : List.of(swarm.followers().get(0), host)) {
+                // Port 80 is also closed until the proxy has started.
+                SwarmFixture.eventually(via + " reports the port", () -> via.skep("doctor " + host)
+                        .out()
+                        .contains("cannot connect to " + host.address() + " on port 443"));
+            }
+        } finally {
+            host.run("nft", "delete table inet test");
+        }
+    }
+
+    @Test
     void failingReplacementBlocksTheDrain() {
         VirtualHost host = swarm.leader();
         swarm.followers().forEach(other -> swarm.skep("node update --availability pause " + other));

@@ -10,7 +10,7 @@ import java.net.Socket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class RoutePortCheckTest {
+class PortQueryTest {
 
     @Test
     void namesOnlyTheClosedPort() throws IOException {
@@ -18,12 +18,9 @@ class RoutePortCheckTest {
                 Socket closed = new Socket()) {
             closed.bind(new InetSocketAddress("127.0.0.1", 0));
 
-            assertThat(RoutePortCheck.probe("127.0.0.1", List.of(open.getLocalPort())))
-                    .isEmpty();
-            assertThat(RoutePortCheck.probe("127.0.0.1", List.of(open.getLocalPort(), closed.getLocalPort()))
-                            .orElseThrow()
-                            .problem())
-                    .endsWith("on port " + closed.getLocalPort());
+            PortQuery.Arguments both =
+                    new PortQuery.Arguments("127.0.0.1", List.of(open.getLocalPort(), closed.getLocalPort()));
+            assertThat(new PortQuery().handle(both).closed()).containsExactly(closed.getLocalPort());
         }
     }
 }
