@@ -119,7 +119,6 @@ final class PluginFiles {
 
     /** Durably stores the jar, replacing any earlier version. */
     PreviousVersion save(BundleFile bundle) {
-
         return save(bundle, Optional.empty());
     }
 
