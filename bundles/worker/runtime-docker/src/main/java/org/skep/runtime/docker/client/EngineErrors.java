@@ -23,6 +23,7 @@ public final class EngineErrors {
 
     /** Prefixes that the engine adds before the actual cause. */
     private static final Pattern NOISE_PREFIXES = Pattern.compile("^(?:.*unable to start container process: "
+            + "(?:error during container init: )?"
             + "|.*OCI runtime create failed: (?:[a-z_]+\\.go:\\d+: )*"
             + "|(?:Get|Head) \"[^\"]*\": "
             + "|driver failed programming external connectivity on endpoint \\S+ \\([0-9a-f]+\\): )");

@@ -24,6 +24,8 @@ class EngineErrorsTest {
             value = {
                 "failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: exec: \"x\": executable file not found in $PATH: unknown"
                         + "| exec: \"x\": executable file not found in $PATH",
+                "runc create failed: unable to start container process: error during container init: exec: \"x\": permission denied"
+                        + "| exec: \"x\": permission denied",
                 "OCI runtime create failed: container_linux.go:380: starting container process caused: exec: \"x\": permission denied: unknown"
                         + "| starting container process caused: exec: \"x\": permission denied",
                 "driver failed programming external connectivity on endpoint web.1.x (0a1b2c): Bind for 0.0.0.0:8080 failed: port is already allocated"
