@@ -1,8 +1,16 @@
 package org.skep.network;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateNetworkCmd;
+import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Network;
+import com.github.dockerjava.transport.DockerHttpClient;
+import com.github.dockerjava.transport.DockerHttpClient.Request;
+import com.github.dockerjava.transport.DockerHttpClient.Response;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,9 +51,60 @@ record ConfigOnlyNetwork(Network config) {
                         "create it on the host with \"network create --config-only\""));
     }
 
-    CreateNetworkCmd applyTo(CreateNetworkCmd command) {
+    /**
+     * Reads the subnets from a temporary network that uses this configuration, because Engine 29 reports no subnets for
+     * the configuration itself.
+     */
+    private Object readIpam(DockerClient engine, DockerHttpClient transport, String driver) {
+        String name = "skep-config-" + config.getId();
+        // An interrupted call may have left the network.
+        removeIfPresent(engine, name);
+        try {
+            create(
+                    transport,
+                    Map.of("Name", name, "Driver", driver, "ConfigFrom", Map.of("Network", config.getName())));
+            return engine.inspectNetworkCmd()
+                    .withNetworkId(name)
+                    .exec()
+                    .getRawValues()
+                    .get("IPAM");
+        } finally {
+            boolean interrupted = Thread.interrupted();
+            try {
+                removeIfPresent(engine, name);
+            } finally {
+                if (interrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        }
+    }
+
+    private static void removeIfPresent(DockerClient engine, String name) {
+        engine.listNetworksCmd().withNameFilter(name).exec().forEach(found -> engine.removeNetworkCmd(found.getId())
+                .exec());
+    }
+
+    /** The client library lacks the field {@code ConfigFrom}. */
+    private static void create(DockerHttpClient transport, Map<String, Object> network) {
+        Request.Builder request = Request.builder()
+                .method(Request.Method.POST)
+                .path("/networks/create")
+                .putHeader("Content-Type", "application/json");
+        try (Response response = transport.execute(
+                request.bodyBytes(new ObjectMapper().writeValueAsBytes(network)).build())) {
+            String body = new String(response.getBody().readAllBytes(), StandardCharsets.UTF_8);
+            if (response.getStatusCode() != 201) {
+                throw new DockerException(body, response.getStatusCode());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    CreateNetworkCmd applyTo(CreateNetworkCmd command, DockerClient engine, DockerHttpClient transport) {
         Network.Ipam ipam = config.getIpam();
-        if (config.getRawValues().get("IPAM") instanceof Map<?, ?> json
+        if (readIpam(engine, transport, command.getDriver()) instanceof Map<?, ?> json
                 && json.get("Config") instanceof List<?> pools) {
             ipam.withConfig(pools.stream()
                     .<Network.Ipam.Config>map(pool -> new Pool((Map<?, ?>) pool))

@@ -2,17 +2,19 @@ package org.skep.network;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateNetworkCmd;
-import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Network;
 import com.github.dockerjava.api.model.Network.Ipam;
+import com.github.dockerjava.transport.DockerHttpClient;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.osgi.service.component.annotations.Activate;
@@ -45,6 +47,10 @@ public final class DockerNetworks implements EngineNetworks {
     private static final Pattern JSON_MESSAGE_FIELD = Pattern.compile("\"message\":\"((?:[^\"\\\\]|\\\\.)*)\"");
 
     private final DockerClient engine;
+    private final DockerHttpClient transport;
+
+    /** Creating a network takes several requests, and concurrent calls would claim the same subnets. */
+    private final Lock creationLock = new ReentrantLock();
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile SwarmMembership membership;
@@ -52,22 +58,24 @@ public final class DockerNetworks implements EngineNetworks {
     private volatile SwarmMembership departed;
 
     @Activate
-    public DockerNetworks(@Reference DockerClient engine) {
+    public DockerNetworks(@Reference DockerClient engine, @Reference DockerHttpClient transport) {
         this.engine = engine;
+        this.transport = transport;
     }
 
-    DockerNetworks(DockerClient engine, SwarmMembership membership) {
-        this(engine);
+    DockerNetworks(DockerClient engine, DockerHttpClient transport, SwarmMembership membership) {
+        this(engine, transport);
         this.membership = membership;
     }
 
     @Override
     public String ensure(NetworkDescription network, String driver) throws InterruptedException {
+        creationLock.lockInterruptibly();
         try {
             if (findOwned(network)
                     .filter(found -> !ConfigOnlyNetwork.wasReplaced(engine, network, found) || !remove(found.getId()))
                     .isEmpty()) {
-                create(network, command(network, driver));
+                create(network, driver);
             }
             return network.name();
         } catch (RuntimeException e) {
@@ -75,12 +83,13 @@ public final class DockerNetworks implements EngineNetworks {
                 throw new InterruptedException();
             }
             throw toSkepException(network, e);
+        } finally {
+            creationLock.unlock();
         }
     }
 
     @Override
     public void release(NetworkDescription network) {
-
         boolean interrupted = false;
         try {
             while (!tryRelease(network)) {
@@ -115,25 +124,17 @@ public final class DockerNetworks implements EngineNetworks {
         }
     }
 
-    private void create(NetworkDescription network, CreateNetworkCmd command) {
-        try {
-            command.exec();
-        } catch (ConflictException e) {
-            // A network with this name exists. Keep a network that a concurrent call created, replace a network that is
-            // left over from a removed swarm network, and fail for any other network.
-            Network existing =
-                    engine.inspectNetworkCmd().withNetworkId(network.name()).exec();
-            if (isOwned(existing, network)) {
-                return;
-            }
-            if (!nodeId().equals(existing.getLabels().get(NODE_LABEL)) || !remove(existing.getId())) {
+    /** Replaces a network of the same name that is left over from a removed swarm network. */
+    private void create(NetworkDescription network, String driver) {
+        for (Network existing : engine.listNetworksCmd().exec()) {
+            if (existing.getName().equals(network.name()) && !(isOwned(existing) && remove(existing.getId()))) {
                 throw SkepException.state(
                         "NETWORK_NAME_TAKEN",
                         "the Docker Engine already has a different network named " + network.name(),
                         "remove that network from the engine, or use another network name");
             }
-            command.exec();
         }
+        command(network, driver).exec();
         LOG.info("Created network {}", network.name());
     }
 
@@ -155,7 +156,7 @@ public final class DockerNetworks implements EngineNetworks {
                             network.subnets().stream().map(DockerNetworks::pool).toList()));
         }
         String config = network.options().get(NetworkOptions.CONFIG_FROM);
-        return config == null ? command : ConfigOnlyNetwork.read(engine, config).applyTo(command);
+        return config == null ? command : ConfigOnlyNetwork.read(engine, config).applyTo(command, engine, transport);
     }
 
     private static Ipam.Config pool(NetworkDescription.Subnet subnet) {
@@ -182,9 +183,8 @@ public final class DockerNetworks implements EngineNetworks {
                 .exec();
     }
 
-    private boolean isOwned(Network found, NetworkDescription network) {
-        return network.id().equals(found.getLabels().get(NETWORK_LABEL))
-                && nodeId().equals(found.getLabels().get(NODE_LABEL));
+    private boolean isOwned(Network found) {
+        return found.getLabels() != null && nodeId().equals(found.getLabels().get(NODE_LABEL));
     }
 
     /** Returns false if the network is in use. */

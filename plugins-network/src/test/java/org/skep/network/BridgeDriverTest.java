@@ -4,15 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.model.Network;
+import com.github.dockerjava.transport.DockerHttpClient.Request;
+import com.github.dockerjava.transport.DockerHttpClient.Response;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -20,6 +29,7 @@ import org.skep.api.SkepException;
 import org.skep.api.network.NetworkDescription;
 import org.skep.api.network.NetworkDescription.Subnet;
 import org.skep.api.network.NetworkDriver;
+import org.skep.api.network.NetworkOptions;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.runtime.ContainerConfig;
@@ -55,7 +65,7 @@ class BridgeDriverTest extends NetworkDriverContract {
 
     private final List<TaskController> tasks = new ArrayList<>();
     private final List<NetworkDescription> networks = new CopyOnWriteArrayList<>();
-    private BridgeDriver driver = new BridgeDriver(new DockerNetworks(CLIENT, NODE));
+    private BridgeDriver driver = new BridgeDriver(new DockerNetworks(CLIENT, CLIENT, NODE));
 
     @Override
     protected NetworkDriver driver() {
@@ -64,7 +74,7 @@ class BridgeDriverTest extends NetworkDriverContract {
 
     @Override
     protected NetworkDriver restarted() {
-        driver = new BridgeDriver(new DockerNetworks(CLIENT, NODE));
+        driver = new BridgeDriver(new DockerNetworks(CLIENT, CLIENT, NODE));
         return driver;
     }
 
@@ -234,5 +244,67 @@ class BridgeDriverTest extends NetworkDriverContract {
         return CLIENT.listNetworksCmd().withNameFilter(network.name()).exec().stream()
                 .filter(found -> found.getName().equals(network.name()))
                 .findFirst();
+    }
+
+    @Test
+    void concurrentCallsCopyTheSubnetsOfAConfigurationNetwork() throws Exception {
+        String config = createConfigurationNetwork();
+        NetworkDescription network = network("b", Map.of(NetworkOptions.CONFIG_FROM, config), List.of(), false);
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            for (Future<String> name :
+                    threads.invokeAll(Collections.<Callable<String>>nCopies(4, () -> driver.ensure(network)))) {
+                assertThat(name.get()).isEqualTo(network.name());
+            }
+            assertThat(inEngine(network).orElseThrow().getRawValues().get("IPAM"))
+                    .asString()
+                    .contains("10.213.9.0/24", "10.213.9.16/28", "printer=10.213.9.20");
+        } finally {
+            threads.shutdown();
+            // The engine refuses this request if a temporary network remains.
+            CLIENT.removeNetworkCmd(config).exec();
+        }
+    }
+
+    @Test
+    void removesTheTemporaryNetworkOfAnInterruptedCopy() throws Exception {
+        String config = createConfigurationNetwork();
+        NetworkDescription network = network("b", Map.of(NetworkOptions.CONFIG_FROM, config), List.of(), false);
+        String temporary = "skep-config-"
+                + CLIENT.inspectNetworkCmd().withNetworkId(config).exec().getId();
+        createInEngine(Map.of("Name", temporary, "ConfigFrom", Map.of("Network", config)));
+        try {
+            driver.ensure(network);
+            assertThat(CLIENT.listNetworksCmd().withNameFilter(temporary).exec())
+                    .isEmpty();
+        } finally {
+            new DockerNetworks(CLIENT, CLIENT, NODE).remove(temporary);
+            CLIENT.removeNetworkCmd(config).exec();
+        }
+    }
+
+    private static String createConfigurationNetwork() throws IOException {
+        String name = "config-" + UUID.randomUUID();
+        Map<String, Object> pool = Map.of(
+                "Subnet",
+                "10.213.9.0/24",
+                "IPRange",
+                "10.213.9.16/28",
+                "AuxiliaryAddresses",
+                Map.of("printer", "10.213.9.20"));
+        createInEngine(Map.of("Name", name, "ConfigOnly", true, "IPAM", Map.of("Config", List.of(pool))));
+        return name;
+    }
+
+    private static void createInEngine(Map<String, Object> network) throws IOException {
+        Request request = Request.builder()
+                .method(Request.Method.POST)
+                .path("/networks/create")
+                .putHeader("Content-Type", "application/json")
+                .bodyBytes(new ObjectMapper().writeValueAsBytes(network))
+                .build();
+        try (Response response = CLIENT.execute(request)) {
+            assertThat(response.getStatusCode()).isEqualTo(201);
+        }
     }
 }
