@@ -70,12 +70,11 @@ public final class DockerNetworks implements EngineNetworks {
 
     @Override
     public String ensure(NetworkDescription network, String driver) throws InterruptedException {
-        creationLock.lockInterruptibly();
         try {
             if (findOwned(network)
-                    .filter(found -> !ConfigOnlyNetwork.wasReplaced(engine, network, found) || !remove(found.getId()))
+                    .filter(found -> !ConfigOnlyNetwork.wasReplaced(engine, network, found))
                     .isEmpty()) {
-                create(network, driver);
+                createOrReplace(network, driver);
             }
             return network.name();
         } catch (RuntimeException e) {
@@ -83,6 +82,17 @@ public final class DockerNetworks implements EngineNetworks {
                 throw new InterruptedException();
             }
             throw toSkepException(network, e);
+        }
+    }
+
+    private void createOrReplace(NetworkDescription network, String driver) throws InterruptedException {
+        creationLock.lockInterruptibly();
+        try {
+            if (findOwned(network)
+                    .filter(found -> !ConfigOnlyNetwork.wasReplaced(engine, network, found) || !remove(found.getId()))
+                    .isEmpty()) {
+                create(network, driver);
+            }
         } finally {
             creationLock.unlock();
         }

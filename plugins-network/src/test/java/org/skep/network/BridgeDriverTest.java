@@ -6,6 +6,7 @@ import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.model.Network;
+import com.github.dockerjava.transport.DockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import java.io.IOException;
@@ -18,11 +19,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
@@ -306,5 +309,45 @@ class BridgeDriverTest extends NetworkDriverContract {
         try (Response response = CLIENT.execute(request)) {
             assertThat(response.getStatusCode()).isEqualTo(201);
         }
+    }
+
+    @Test
+    void anExistingNetworkIsUsableWhileTheCreationOfAnotherNetworkHangs() throws Exception {
+        String config = createConfigurationNetwork();
+        NetworkDescription existing = network("existing");
+        NetworkDescription slow = network("slow", Map.of(NetworkOptions.CONFIG_FROM, config), List.of(), false);
+        CompletableFuture<Void> sent = new CompletableFuture<>();
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        interceptRequests(request -> {
+            sent.complete(null);
+            resumed.join();
+            return request;
+        });
+        driver.ensure(existing);
+        ExecutorService threads = Executors.newCachedThreadPool();
+        Future<String> creation = threads.submit(() -> driver.ensure(slow));
+        try {
+            sent.get(30, TimeUnit.SECONDS);
+            assertThat(threads.submit(() -> driver.ensure(existing)).get(30, TimeUnit.SECONDS))
+                    .isEqualTo(existing.name());
+        } finally {
+            resumed.complete(null);
+            threads.shutdown();
+            creation.get();
+            CLIENT.removeNetworkCmd(config).exec();
+        }
+    }
+
+    private void interceptRequests(UnaryOperator<Request> interceptor) {
+        DockerHttpClient transport = new DockerHttpClient() {
+            @Override
+            public Response execute(Request request) {
+                return CLIENT.execute(interceptor.apply(request));
+            }
+
+            @Override
+            public void close() {}
+        };
+        driver = new BridgeDriver(new DockerNetworks(CLIENT, transport, NODE));
     }
 }
