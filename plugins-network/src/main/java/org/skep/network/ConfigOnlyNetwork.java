@@ -103,13 +103,18 @@ record ConfigOnlyNetwork(Network config) {
     }
 
     CreateNetworkCmd applyTo(CreateNetworkCmd command, DockerClient engine, DockerHttpClient transport) {
-        Network.Ipam ipam = config.getIpam();
-        if (readIpam(engine, transport, command.getDriver()) instanceof Map<?, ?> json
-                && json.get("Config") instanceof List<?> pools) {
-            ipam.withConfig(pools.stream()
-                    .<Network.Ipam.Config>map(pool -> new Pool((Map<?, ?>) pool))
-                    .toList());
+        if (!(readIpam(engine, transport, command.getDriver()) instanceof Map<?, ?> json
+                && json.get("Config") instanceof List<?> pools
+                && !pools.isEmpty())) {
+            throw SkepException.state(
+                    "NETWORK_REFUSED",
+                    "the Docker Engine reports no subnet for configuration network " + config.getName(),
+                    "remove that network, and create it with --subnet");
         }
+        Network.Ipam ipam = config.getIpam()
+                .withConfig(pools.stream()
+                        .<Network.Ipam.Config>map(pool -> new Pool((Map<?, ?>) pool))
+                        .toList());
         Map<String, String> labels = new HashMap<>(command.getLabels());
         labels.put(CONFIG_LABEL, config.getId());
         return command.withLabels(labels)

@@ -9,6 +9,7 @@ import com.github.dockerjava.api.model.Network;
 import com.github.dockerjava.transport.DockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -334,6 +335,26 @@ class BridgeDriverTest extends NetworkDriverContract {
             resumed.complete(null);
             threads.shutdown();
             creation.get();
+            CLIENT.removeNetworkCmd(config).exec();
+        }
+    }
+
+    @Test
+    void refusesAConfigurationWhoseSubnetsTheEngineDoesNotReport() throws Exception {
+        String config = createConfigurationNetwork();
+        NetworkDescription network = network("b", Map.of(NetworkOptions.CONFIG_FROM, config), List.of(), false);
+        String id = CLIENT.inspectNetworkCmd().withNetworkId(config).exec().getId();
+        byte[] withoutSubnets =
+                new ObjectMapper().writeValueAsBytes(Map.of("Name", "skep-config-" + id, "ConfigOnly", true));
+        interceptRequests(request -> Request.builder()
+                .from(request)
+                .bodyBytes(withoutSubnets)
+                .body(new ByteArrayInputStream(withoutSubnets))
+                .build());
+        try {
+            assertThatThrownBy(() -> driver.ensure(network)).hasMessageContainingAll("no subnet", config);
+            assertThat(inEngine(network)).isEmpty();
+        } finally {
             CLIENT.removeNetworkCmd(config).exec();
         }
     }
