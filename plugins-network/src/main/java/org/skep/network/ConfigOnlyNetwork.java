@@ -26,6 +26,11 @@ import org.skep.api.network.NetworkOptions;
 record ConfigOnlyNetwork(Network config) {
 
     private static final String CONFIG_LABEL = "org.skep.config";
+    private static final String TEMPORARY_PREFIX = "skep-config-";
+
+    static boolean isTemporary(Network network) {
+        return network.getName().matches(TEMPORARY_PREFIX + "[0-9a-f]{64}");
+    }
 
     /** Whether the host has another configuration than the one that the engine's network was copied from. */
     static boolean wasReplaced(DockerClient engine, NetworkDescription network, Network copy) {
@@ -56,7 +61,7 @@ record ConfigOnlyNetwork(Network config) {
      * the configuration itself.
      */
     private Object readIpam(DockerClient engine, DockerHttpClient transport, String driver) {
-        String name = "skep-config-" + config.getId();
+        String name = TEMPORARY_PREFIX + config.getId();
         // An interrupted call may have left the network.
         removeIfPresent(engine, name);
         try {

@@ -197,6 +197,20 @@ public final class DockerNetworks implements EngineNetworks {
         return found.getLabels() != null && nodeId().equals(found.getLabels().get(NODE_LABEL));
     }
 
+    void removeTemporaryNetworks() throws InterruptedException {
+        for (Network found : engine.listNetworksCmd().exec()) {
+            if (ConfigOnlyNetwork.isTemporary(found)) {
+                // A creation may still be reading the network.
+                creationLock.lockInterruptibly();
+                try {
+                    remove(found.getId());
+                } finally {
+                    creationLock.unlock();
+                }
+            }
+        }
+    }
+
     /** Returns false if the network is in use. */
     boolean remove(String id) {
         try {

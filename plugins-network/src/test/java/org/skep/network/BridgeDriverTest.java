@@ -287,6 +287,24 @@ class BridgeDriverTest extends NetworkDriverContract {
         }
     }
 
+    @Test
+    void removesOnlyTemporaryNetworksAfterARestart() throws Exception {
+        String config = createConfigurationNetwork();
+        String temporary = "skep-config-"
+                + CLIENT.inspectNetworkCmd().withNetworkId(config).exec().getId();
+        createInEngine(Map.of("Name", temporary, "ConfigFrom", Map.of("Network", config)));
+        createInEngine(Map.of("Name", temporary + "-of-user"));
+        DockerNetworks restarted = new DockerNetworks(CLIENT, CLIENT, NODE);
+        try {
+            restarted.removeTemporaryNetworks();
+            assertThat(CLIENT.listNetworksCmd().withNameFilter(temporary).exec())
+                    .extracting(Network::getName)
+                    .containsExactly(temporary + "-of-user");
+        } finally {
+            List.of(temporary, temporary + "-of-user", config).forEach(restarted::remove);
+        }
+    }
+
     private static String createConfigurationNetwork() throws IOException {
         String name = "config-" + UUID.randomUUID();
         Map<String, Object> pool = Map.of(

@@ -76,6 +76,23 @@ abstract class HostNetworkCases extends SharedSwarmCases {
         assertThat(docker(first, "network ls").expectSuccess()).doesNotContain("macvlan", " eth ");
     }
 
+    @Test
+    void removesALeftoverTemporaryNetworkAtStartup() {
+        VirtualHost host = hosts.get(2);
+        String id = docker(host, "network create --config-only --subnet 198.51.100.0/24 left")
+                .expectSuccess()
+                .strip();
+        host.skep("bundle stop org.skep.network").expectSuccess();
+        docker(host, "network create --config-from left skep-config-" + id).expectSuccess();
+
+        host.skep("bundle start org.skep.network").expectSuccess();
+
+        SwarmFixture.eventually(
+                "the temporary network is removed",
+                () -> !docker(host, "network ls").expectSuccess().contains("skep-config-"));
+        docker(host, "network rm left").expectSuccess();
+    }
+
     private void assertResponses(String version) {
         for (String address : List.of("192.0.2.17", "192.0.2.32")) {
             SwarmFixture.eventually(address + " responds with " + version, () -> hosts.runExternally(
