@@ -108,6 +108,12 @@ record ConfigOnlyNetwork(Network config) {
     }
 
     CreateNetworkCmd applyTo(CreateNetworkCmd command, DockerClient engine, DockerHttpClient transport) {
+        if (Boolean.FALSE.equals(config.getRawValues().get("EnableIPv4"))) {
+            throw SkepException.state(
+                    "NETWORK_REFUSED",
+                    "configuration network " + config.getName() + " has --ipv4=false, but tasks require IPv4",
+                    "remove that network, and create it with an IPv4 subnet");
+        }
         if (!(readIpam(engine, transport, command.getDriver()) instanceof Map<?, ?> json
                 && json.get("Config") instanceof List<?> pools
                 && !pools.isEmpty())) {

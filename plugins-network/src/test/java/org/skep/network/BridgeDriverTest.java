@@ -2,6 +2,7 @@ package org.skep.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.skep.api.testing.Requirement.DOCKERD_28;
 import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -302,6 +303,19 @@ class BridgeDriverTest extends NetworkDriverContract {
                     .containsExactly(temporary + "-of-user");
         } finally {
             List.of(temporary, temporary + "-of-user", config).forEach(restarted::remove);
+        }
+    }
+
+    @Test
+    @Requires(DOCKERD_28)
+    void refusesAConfigurationWithoutIpv4() throws Exception {
+        String config = "config-" + UUID.randomUUID();
+        createInEngine(Map.of("Name", config, "ConfigOnly", true, "EnableIPv4", false, "EnableIPv6", true));
+        NetworkDescription network = network("b", Map.of(NetworkOptions.CONFIG_FROM, config), List.of(), false);
+        try {
+            assertThatThrownBy(() -> driver.ensure(network)).hasMessageContainingAll("--ipv4=false", config);
+        } finally {
+            CLIENT.removeNetworkCmd(config).exec();
         }
     }
 
