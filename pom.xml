@@ -475,13 +475,6 @@
       </dependency>
       <dependency>
         <groupId>org.skep</groupId>
-        <artifactId>org.skep.store</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-        <scope>test</scope>
-      </dependency>
-      <dependency>
-        <groupId>org.skep</groupId>
         <artifactId>org.skep.control</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>

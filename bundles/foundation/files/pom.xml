@@ -32,10 +32,5 @@
       <groupId>org.skep</groupId>
       <artifactId>org.skep.grpc</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.skep</groupId>
-      <artifactId>org.skep.store</artifactId>
-      <type>test-jar</type>
-    </dependency>
   </dependencies>
 </project>

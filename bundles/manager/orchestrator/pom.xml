@@ -24,11 +24,5 @@
       <groupId>org.skep</groupId>
       <artifactId>org.skep.api</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.skep</groupId>
-      <artifactId>org.skep.store</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 </project>

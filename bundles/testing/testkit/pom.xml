@@ -44,12 +44,6 @@
       <groupId>org.skep</groupId>
       <artifactId>org.skep.allocator</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.skep</groupId>
-      <artifactId>org.skep.store</artifactId>
-      <type>test-jar</type>
-      <scope>compile</scope>
-    </dependency>
     <!-- The bundles expect the framework to provide these libraries -->
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -1,2 +1,0 @@
-/** An in-memory store and manual event loops for tests. */
-package org.skep.store.testing;
