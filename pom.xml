@@ -164,9 +164,8 @@
     <plexus-compiler.version>2.17.0</plexus-compiler.version>
     <resources.version>3.5.0</resources.version>
     <jar.version>3.5.1</jar.version>
-    <surefire.version>3.7.0</surefire.version>
-    <!-- For the projects of "plugin new", which must build with Maven 3.8 of Debian 12 -->
-    <sdk.surefire.version>3.5.4</sdk.surefire.version>
+    <!-- Version 3.7 does not run on Maven 3.8 of Debian 12 -->
+    <surefire.version>3.5.4</surefire.version>
     <skipTests>false</skipTests>
     <!-- The last version that runs on JDK 17 -->
     <error-prone.version>2.42.0</error-prone.version>

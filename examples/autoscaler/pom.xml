@@ -18,7 +18,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <surefire.version>3.7.0</surefire.version>
+    <surefire.version>3.5.4</surefire.version>
   </properties>
 
   <dependencies>
@@ -120,10 +120,6 @@
           <name>skep.home</name>
         </property>
       </activation>
-      <properties>
-        <!-- Works with Maven 3.8 of Debian 12 -->
-        <surefire.version>3.5.4</surefire.version>
-      </properties>
       <dependencies>
         <dependency>
           <groupId>org.skep</groupId>

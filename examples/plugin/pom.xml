@@ -16,7 +16,7 @@
     <skep.version>0.6.0</skep.version>
     <osgi.component.version>1.5.1</osgi.component.version>
     <bnd.version>7.4.0</bnd.version>
-    <surefire.version>3.7.0</surefire.version>
+    <surefire.version>3.5.4</surefire.version>
   </properties>
 
   <dependencies>
@@ -87,10 +87,6 @@
           <name>skep.home</name>
         </property>
       </activation>
-      <properties>
-        <!-- Works with Maven 3.8 of Debian 12 -->
-        <surefire.version>3.5.4</surefire.version>
-      </properties>
       <dependencies>
         <dependency>
           <groupId>org.skep</groupId>

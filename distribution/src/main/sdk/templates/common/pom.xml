@@ -73,7 +73,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>${sdk.surefire.version}</version>
+        <version>${surefire.version}</version>
       </plugin>
       <plugin>
         <!-- Writes the manifest and the component descriptions from the annotations -->
