@@ -113,7 +113,6 @@ while IFS="=" read -r key value; do
   case "${key-}" in
   distributionUrl) distributionUrl=$(trim "${value-}") ;;
   distributionSha256Sum) distributionSha256Sum=$(trim "${value-}") ;;
-  tarSha256Sum) tarSha256Sum=$(trim "${value-}") ;;
   esac
 done <"$scriptDir/.mvn/wrapper/maven-wrapper.properties"
 [ -n "${distributionUrl-}" ] || die "cannot read distributionUrl property in $scriptDir/.mvn/wrapper/maven-wrapper.properties"
@@ -148,13 +147,7 @@ MAVEN_HOME="${MAVEN_USER_HOME}/wrapper/dists/${distributionUrlNameMain-}/$(hash_
 
 exec_maven() {
   unset MVNW_VERBOSE MVNW_USERNAME MVNW_PASSWORD MVNW_REPOURL || :
-  # Changed for Skep: list the skipped tests last, which a Maven plug-in cannot do.
-  started=$(date +%s) status=0
-  "$MAVEN_HOME/bin/$MVN_CMD" "$@" &
-  trap 'kill $!; wait; exit 1' HUP INT TERM
-  wait $! || status=$?
-  PERL_BADLANG=0 "$(dirname "$0")/.mvn/test-report" skips "$started" || :
-  exit $status
+  exec "$MAVEN_HOME/bin/$MVN_CMD" "$@" || die "cannot exec $MAVEN_HOME/bin/$MVN_CMD"
 }
 
 if [ -d "$MAVEN_HOME" ]; then
@@ -185,8 +178,6 @@ verbose "Downloading to: $TMP_DOWNLOAD_DIR/$distributionUrlName"
 # select .zip or .tar.gz
 if ! command -v unzip >/dev/null; then
   distributionUrl="${distributionUrl%.zip}.tar.gz"
-  # Changed for Skep: this archive has another checksum than the zip file.
-  distributionSha256Sum=$tarSha256Sum
   distributionUrlName="${distributionUrl##*/}"
 fi
 

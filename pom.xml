@@ -76,6 +76,7 @@
     <module>examples/plugin</module>
     <module>examples/autoscaler</module>
     <module>itests</module>
+    <module>bundles/testing/report</module>
   </modules>
 
   <properties>
