@@ -38,13 +38,15 @@ class StoredStateIT {
     private static final String RELEASE_0_2 = "release-c0995c9b";
     private static final String RELEASE_0_3 = "release-403930f3";
     private static final String RELEASE_0_4 = "release-f4f3f0af0";
+    private static final String RELEASE_0_5 = "release-73188b537";
     private static final String BACKUP_PASSWORD = "correct horse battery";
     private static final int STORED_GIT_PORT = 19443;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @ParameterizedTest
-    @ValueSource(strings = {"format-1", "release-f739695", RELEASE_0_2, RELEASE_0_3, RELEASE_0_4})
+    @ValueSource(strings = {"format-1", "release-f739695", RELEASE_0_2, RELEASE_0_3, RELEASE_0_4, RELEASE_0_5})
     void loadsStateOfEarlierVersion(String format) throws IOException {
+        boolean hasPlugin = List.of(RELEASE_0_4, RELEASE_0_5).contains(format);
         try (SkepNode node = storedNode(format)) {
             awaitOutput(
                     node,
@@ -57,8 +59,7 @@ class StoredStateIT {
                     .isEqualTo("{\"tier\":\"back\"}");
             assertThat(outputOf(node, "config", "inspect", "--pretty", "palette"))
                     .contains("colour = red");
-            assertThat(outputOf(node, "volume", "ls", "-q"))
-                    .isEqualTo(format.equals(RELEASE_0_4) ? "data\nnotes" : "data");
+            assertThat(outputOf(node, "volume", "ls", "-q")).isEqualTo(hasPlugin ? "data\nnotes" : "data");
             assertThat(outputOf(node, "network", "ls", "-q", "--filter", "name=lonely"))
                     .isNotEmpty();
             assertThat(outputOf(node, "node", "inspect", "-f", "{{json .Spec.Labels}}", "self"))
@@ -71,12 +72,8 @@ class StoredStateIT {
                 assertThat(outputOf(node, "secret", "ls", "--format", "{{.Name}}"))
                         .isEqualTo(format.equals(RELEASE_0_3) ? "git-ca\ngit-token\npassword" : "password");
                 assertThat(outputOf(node, "stack", "ls", "--format", "{{.Name}}"))
-                        .isEqualTo(
-                                format.equals(RELEASE_0_3)
-                                        ? "blog\nshop\nwiki"
-                                        : format.equals(RELEASE_0_4) ? "shop\nwiki" : "shop");
-                assertThat(outputOf(node, "stack", "history", "shop").lines())
-                        .hasSize(format.equals(RELEASE_0_4) ? 3 : 2);
+                        .isEqualTo(format.equals(RELEASE_0_3) ? "blog\nshop\nwiki" : hasPlugin ? "shop\nwiki" : "shop");
+                assertThat(outputOf(node, "stack", "history", "shop").lines()).hasSize(hasPlugin ? 3 : 2);
             }
             if (format.equals(RELEASE_0_2)) {
                 assertPluginResources(node);
@@ -90,7 +87,7 @@ class StoredStateIT {
                 assertGitDeploy(node);
                 promoteCanary(node);
                 rollBackFailedRelease(node);
-            } else if (format.equals(RELEASE_0_4)) {
+            } else if (hasPlugin) {
                 assertPluginResources(node);
                 assertThat(node.stateDir().resolve("volumes/data/_data/rows")).hasContent("first row");
                 // The volume's driver is a plug-in that was compiled against that release.
