@@ -12,15 +12,22 @@ import java.nio.file.attribute.UserPrincipal;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.Optional;
+import org.skep.api.file.IoReasons;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The user and group that own a Unix socket. All members of the group may connect. An empty user or group means the
  * daemon's user or group.
+ *
+ * @param required whether a group that the daemon cannot assign is an error
  */
-record SocketOwner(Optional<UserPrincipal> user, Optional<GroupPrincipal> group) {
+record SocketOwner(Optional<UserPrincipal> user, Optional<GroupPrincipal> group, boolean required) {
 
     /** The daemon's own user and group. */
-    static final SocketOwner DAEMON = new SocketOwner(Optional.empty(), Optional.empty());
+    static final SocketOwner DAEMON = new SocketOwner(Optional.empty(), Optional.empty(), false);
+
+    private static final Logger LOG = LoggerFactory.getLogger(SocketOwner.class);
 
     /**
      * Returns an owner with the group of the given file. Returns {@link #DAEMON} if the daemon cannot write to that
@@ -32,7 +39,8 @@ record SocketOwner(Optional<UserPrincipal> user, Optional<GroupPrincipal> group)
                     ? new SocketOwner(
                             Optional.empty(),
                             Optional.of(Files.readAttributes(file, PosixFileAttributes.class)
-                                    .group()))
+                                    .group()),
+                            false)
                     : DAEMON;
         } catch (IOException e) {
             return DAEMON;
@@ -49,7 +57,8 @@ record SocketOwner(Optional<UserPrincipal> user, Optional<GroupPrincipal> group)
         try {
             return new SocketOwner(
                     colon <= 0 ? Optional.empty() : Optional.of(lookup.lookupPrincipalByName(text.substring(0, colon))),
-                    Optional.of(lookup.lookupPrincipalByGroupName(text.substring(colon + 1))));
+                    Optional.of(lookup.lookupPrincipalByGroupName(text.substring(colon + 1))),
+                    true);
         } catch (UserPrincipalNotFoundException e) {
             throw new IOException("this host has no user or group '" + e.getName() + "'", e);
         }
@@ -59,7 +68,18 @@ record SocketOwner(Optional<UserPrincipal> user, Optional<GroupPrincipal> group)
         PosixFileAttributeView view =
                 Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
         if (group.isPresent()) {
-            view.setGroup(group.get());
+            try {
+                view.setGroup(group.get());
+            } catch (IOException e) {
+                if (required) {
+                    throw e;
+                }
+                // The daemon is no member of the group, or its user namespace does not map the group.
+                LOG.info(
+                        "The Docker API's socket keeps the daemon's group, because it cannot get the group {}: {}",
+                        group.get(),
+                        IoReasons.of(e));
+            }
         }
         if (user.isPresent()) {
             view.setOwner(user.get());

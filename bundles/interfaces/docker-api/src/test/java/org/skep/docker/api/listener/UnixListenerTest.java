@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -30,7 +29,7 @@ import org.skep.http.HttpServer;
 @Timeout(60)
 class UnixListenerTest {
 
-    private static final SocketOwner DEFAULT_OWNER = new SocketOwner(Optional.empty(), Optional.empty());
+    private static final SocketOwner DEFAULT_OWNER = SocketOwner.DAEMON;
 
     @TempDir
     Path directory;
@@ -75,6 +74,15 @@ class UnixListenerTest {
             assertThat(caller.origin()).isEqualTo("unix:" + System.getProperty("user.name"));
         });
         assertThat(remainingFiles()).as("files left after closing").isEmpty();
+    }
+
+    /** Every user can write to {@code /dev/null}, but only root can give a file the same group. */
+    @Test
+    void listensIfTheEnginesGroupCannotBeAssigned() throws IOException {
+        Path socket = directory.resolve("docker.sock");
+        try (UnixListener listener = new UnixListener(socket, SocketOwner.groupOf(Path.of("/dev/null")), echo)) {
+            assertThat(request(socket, "hello")).isEqualTo("hello");
+        }
     }
 
     @Test
