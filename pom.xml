@@ -162,7 +162,8 @@
     <palantir-java-format.version>2.83.0</palantir-java-format.version>
     <compiler.version>3.16.0</compiler.version>
     <ecj.version>3.46.100</ecj.version>
-    <plexus-compiler.version>2.17.0</plexus-compiler.version>
+    <!-- Maven 3.8 cannot load the current adapter for Eclipse's compiler -->
+    <plexus-compiler.version>2.13.0</plexus-compiler.version>
     <resources.version>3.5.0</resources.version>
     <jar.version>3.5.1</jar.version>
     <!-- Version 3.7 does not run on Maven 3.8 of Debian 12 -->
