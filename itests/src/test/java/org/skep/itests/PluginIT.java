@@ -8,8 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Tests the example plug-in on a running node. */
@@ -20,16 +21,26 @@ class PluginIT {
     private static final Path JAR =
             Path.of(System.getProperty("skep.sources"), "examples/plugin/target/org.example.scratch-1.0.0.jar");
 
-    private SkepNode node;
+    private static SkepNode node;
 
-    @BeforeEach
-    void start() {
+    @BeforeAll
+    static void start() {
         node = SkepNode.started("plugin");
         node.init();
     }
 
     @AfterEach
-    void stop() {
+    void removePlugin() throws IOException {
+        Files.deleteIfExists(node.stateDir().resolve("deploy/scratch.jar"));
+        if (bundleState().endsWith(" installed")) {
+            node.skep("bundle", "uninstall", NAME).expectSuccess();
+        }
+        await("the plug-in is uninstalled").atMost(TIMEOUT).until(() -> bundleState()
+                .isEmpty());
+    }
+
+    @AfterAll
+    static void stop() {
         node.close();
     }
 
@@ -40,17 +51,13 @@ class PluginIT {
         node.skep("scratch", "tasks", "work").expect(2);
 
         node.skep("bundle", "install", JAR.toString()).expectSuccess();
-        node.skep(
-                        "service",
-                        "create",
-                        "--name",
-                        "user",
-                        "--mount",
-                        "type=volume,source=work,target=/work,volume-driver=scratch",
-                        "any",
-                        "sleep",
-                        "1000")
-                .expectSuccess();
+        node.createService(
+                "user",
+                "--mount",
+                "type=volume,source=work,target=/work,volume-driver=scratch",
+                "any",
+                "sleep",
+                "1000");
         String task = node.skep("service", "ps", "-q", "--no-trunc", "user").expectSuccess();
         assertThat(node.skep("scratch", "tasks", "work").expectSuccess()).contains(task.strip());
 
@@ -103,11 +110,14 @@ class PluginIT {
     @Test
     void installsAFileThatWasDeployedWhileTheDaemonWasStopped() throws IOException {
         node.stop();
+        int logLength = node.log().length();
         Files.copy(JAR, node.stateDir().resolve("deploy/scratch.jar"));
 
         node.start();
 
-        await("the plug-in is installed").atMost(TIMEOUT).until(() -> node.log().contains("installed " + NAME));
+        await("the plug-in is installed")
+                .atMost(TIMEOUT)
+                .until(() -> node.log().substring(logLength).contains("installed " + NAME));
         assertThat(bundleState()).isEqualTo("active deployed");
     }
 

@@ -20,6 +20,7 @@ import org.apache.sshd.common.keyprovider.KeyPairProvider;
 import org.apache.sshd.server.SshServer;
 import org.apache.sshd.server.auth.pubkey.RejectAllPublickeyAuthenticator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,13 +45,19 @@ class SshConnectorTest {
     private Path temp;
 
     private final SshServer server = SshServer.setUpDefaultServer();
-    private KeyPair preferredKey;
-    private KeyPair otherKey;
+    private static KeyPair preferredKey;
+    private static KeyPair otherKey;
+
+    @BeforeAll
+    static void generateKeys() throws Exception {
+        preferredKey = KeyPairGenerator.getInstance("EC").generateKeyPair();
+        KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
+        rsa.initialize(2048);
+        otherKey = rsa.generateKeyPair();
+    }
 
     @BeforeEach
     void start() throws Exception {
-        preferredKey = KeyPairGenerator.getInstance("EC").generateKeyPair();
-        otherKey = KeyPairGenerator.getInstance("RSA").generateKeyPair();
         server.setHost("127.0.0.1");
         server.setKeyPairProvider(KeyPairProvider.wrap(preferredKey, otherKey));
         server.setPublickeyAuthenticator(RejectAllPublickeyAuthenticator.INSTANCE);

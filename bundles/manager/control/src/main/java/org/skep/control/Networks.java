@@ -33,18 +33,24 @@ public final class Networks extends ObjectReader<Network> {
     private static final Duration ENGINE_TIMEOUT = Duration.ofSeconds(10);
 
     private final Optional<StandaloneNetworks> standalone;
+    private final Duration engineTimeout;
 
     public Networks(LeaderStub api) {
         this(api, Optional.empty());
     }
 
     public Networks(LeaderStub api, Optional<StandaloneNetworks> standalone) {
+        this(api, standalone, ENGINE_TIMEOUT);
+    }
+
+    public Networks(LeaderStub api, Optional<StandaloneNetworks> standalone, Duration engineTimeout) {
         super(
                 api,
                 ControlGrpc.getListNetworksMethod(),
                 NetworkList::getNetworksList,
                 ControlGrpc.getGetNetworkMethod());
         this.standalone = standalone;
+        this.engineTimeout = engineTimeout;
     }
 
     /** @param warnings as for {@link #provide} */
@@ -108,17 +114,17 @@ public final class Networks extends ObjectReader<Network> {
     }
 
     /** The engine's client has no timeout, but ends a request after an interrupt. */
-    private static <T> T withTimeout(Callable<T> request) throws InterruptedException {
+    private <T> T withTimeout(Callable<T> request) throws InterruptedException {
         FutureTask<T> task = new FutureTask<>(request);
         Threads.start("skep-engine-network", task);
         try {
-            return task.get(ENGINE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return task.get(engineTimeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {
             throw SkepException.external(
                     "ENGINE_TIMEOUT",
-                    "the Docker Engine did not respond within " + ENGINE_TIMEOUT.toSeconds() + "s",
+                    "the Docker Engine did not respond within " + engineTimeout.toSeconds() + "s",
                     "when the engine works, repeat the command with --if-not-exists",
                     e);
         } finally {

@@ -19,6 +19,7 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -265,7 +266,7 @@ class TypedCallsTest {
     @Test
     @Timeout(60)
     void engineThatHangsDoesNotBlockTheRemovalOfANetwork() {
-        new Networks(api, Optional.of(hangingEngine(() -> {}))).remove("x");
+        new Networks(api, Optional.of(hangingEngine(() -> {})), Duration.ofMillis(50)).remove("x");
 
         assertThat(requests).contains("RemoveNetwork");
     }
