@@ -3,6 +3,7 @@ package org.skep.itests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.skep.api.testing.Requirement.REGISTRY;
+import static org.skep.api.testing.Requirement.ROOT;
 import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 import static org.skep.api.testing.Requirement.SSH;
 
@@ -66,7 +67,8 @@ class DockerServicesIT {
                 .ignoreExceptions()
                 .until(() -> httpGet(port), body -> body.startsWith("web v1"));
 
-        node.skep("service", "update", "--image", "web:v2", "web").expectSuccess();
+        node.skep("service", "update", "--no-resolve-image", "--image", "web:v2", "web")
+                .expectSuccess();
         await("the new version")
                 .atMost(TIMEOUT)
                 .ignoreExceptions()
@@ -78,6 +80,7 @@ class DockerServicesIT {
     }
 
     @Test
+    @Requires(ROOT)
     void mountsSecretsReadOnly() {
         node.skepWithInput("hunter2", "secret", "create", "db", "-").expectSuccess();
         node.createService(
@@ -172,7 +175,7 @@ class DockerServicesIT {
         for (String pair : List.of("c1 b1", "c2 b1", "c3 b2")) {
             String name = pair.split(" ")[0];
             String network = pair.split(" ")[1];
-            node.ssh("service create -d --name %s --network %s --stop-signal KILL alpine sleep 1000"
+            node.ssh("service create -d --no-resolve-image --name %s --network %s --stop-signal KILL alpine sleep 1000"
                             .formatted(name, network))
                     .expectSuccess();
             await(name + " runs").atMost(TIMEOUT).until(() -> containers(name).size() == 1);

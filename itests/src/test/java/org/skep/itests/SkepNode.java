@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.skep.api.testing.FreePort;
 import org.skep.itests.ProcessRunner.Result;
+import org.skep.itests.hosts.SkepdProcess;
 
 /** A {@code skepd} process with a dedicated state directory. Closing it also stops its tasks. */
 final class SkepNode implements AutoCloseable {
@@ -81,7 +82,11 @@ final class SkepNode implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(distribution.skepd()));
         command.addAll(arguments());
         ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().merge("SKEPD_OPTS", NO_INTERNET, (inherited, own) -> inherited + " " + own);
+        builder.environment()
+                .merge(
+                        "SKEPD_OPTS",
+                        SkepdProcess.SHORT_LIVED + " " + NO_INTERNET,
+                        (inherited, own) -> inherited + " " + own);
         try {
             process = builder.redirectErrorStream(true)
                     .redirectOutput(consoleFile(++startCount).toFile())
@@ -110,10 +115,13 @@ final class SkepNode implements AutoCloseable {
         return skepWithInput("", arguments);
     }
 
-    /** Creates a service and waits for its tasks. Commands monitor the service for 100 ms instead of five seconds. */
+    /**
+     * Creates a service without contacting a registry, and waits for its tasks. Commands monitor the service for 100 ms
+     * instead of five seconds.
+     */
     void createService(String name, String... arguments) {
         List<String> command = new ArrayList<>(List.of("service", "create", "--name", name));
-        command.addAll(List.of("--update-monitor", "100ms", "--rollback-monitor", "100ms"));
+        command.addAll(List.of("--no-resolve-image", "--update-monitor", "100ms", "--rollback-monitor", "100ms"));
         command.addAll(Arrays.asList(arguments));
         skep(command.toArray(String[]::new)).expectSuccess();
     }

@@ -41,7 +41,7 @@ import org.skep.itests.ProcessRunner.Result;
  * for the stack {@code mine}, and must treat the stack {@code vault} like a stack that does not exist.
  */
 @Timeout(120)
-@Requires({RUNNING_ENGINE, GIT, SSH})
+@Requires({ROOT, RUNNING_ENGINE, GIT, SSH})
 class StackScopeIT {
 
     private static final String LIMITED = "you are limited to the stacks mine*";
@@ -432,7 +432,7 @@ class StackScopeIT {
     }
 
     @Test
-    @Requires({ROOT, RESTIC})
+    @Requires(RESTIC)
     void backupsOfAnOperatorExpireNoSnapshotsOfOthers() throws IOException {
         node.skep("user add ops --role operator --key " + key
                         + ".pub; backup-target create disk --password-secret vault_key --repository "

@@ -30,11 +30,12 @@ public final class SkepdProcess {
     /**
      * JVM options for daemons that run for minutes: optimized code and new class-data archives would cost more CPU time
      * than they save. Up to ten daemons share two processors, so a leader can pause for a second, which must not cause
-     * an election in the middle of a test. Benchmarks and the tests of a single node, of memory and of load use the
+     * an election in the middle of a test. Benchmarks and the tests of the manual, of memory and of load use the
      * default options.
      */
-    static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -XX:C1MaxInlineSize=8"
-            + " -XX:-BytecodeVerificationRemote -Dskep.cds.after=1000000 -Dskep.raft.missed-heartbeats=16";
+    public static final String SHORT_LIVED =
+            "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -XX:C1MaxInlineSize=8"
+                    + " -XX:-BytecodeVerificationRemote -Dskep.cds.after=1000000 -Dskep.raft.missed-heartbeats=16";
 
     private final VirtualHost host;
     private final HostShell shell;
