@@ -23,7 +23,6 @@ import org.skep.itests.ProcessRunner.Result;
  * {@code plugins-volume-nfs/src/test/guest/run}) and the server runs outside.
  */
 @Requires({MOUNTS, TUN_DEVICE, IPROUTE, NFS, USER_MODE_LINUX})
-@LongTest
 class NfsIT {
 
     private static Result runInGuest(Path scratch, String script) {
@@ -40,6 +39,7 @@ class NfsIT {
     }
 
     @Test
+    @LongTest
     void taskLosesNoWritesAndBlocksNothingElseWhileItsServerFails() throws IOException {
         Path scratch = Distribution.workDirectory("nfs-faults");
 

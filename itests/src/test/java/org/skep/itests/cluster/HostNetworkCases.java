@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.skep.itests.Distribution;
+import org.skep.itests.LongTest;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
@@ -47,7 +48,14 @@ abstract class HostNetworkCases extends SharedSwarmCases {
         first.skep(config + "--ip-range 192.0.2.16/28 --aux-address printer=192.0.2.16 eth")
                 .expectSuccess();
         Path file = Files.writeString(first.home().resolve("lan.yaml"), """
-                services: {web: {image: "web:v1", networks: [lan], deploy: {mode: global}}}
+                services:
+                  web:
+                    image: web:v1
+                    networks: [lan]
+                    deploy:
+                      mode: global
+                      placement: {constraints: [node.hostname!=host3]}
+                      update_config: {monitor: 100ms}
                 networks: {lan: {external: true}}
                 """);
         swarm.skep("stack deploy --resolve-image never -c " + file + " site");
@@ -77,6 +85,7 @@ abstract class HostNetworkCases extends SharedSwarmCases {
     }
 
     @Test
+    @LongTest
     void removesALeftoverTemporaryNetworkAtStartup() {
         VirtualHost host = hosts.get(2);
         String id = docker(host, "network create --config-only --subnet 198.51.100.0/24 left")
@@ -103,6 +112,7 @@ abstract class HostNetworkCases extends SharedSwarmCases {
     }
 
     @Test
+    @LongTest
     void bridgeWorksWithDockerRunUntilAnyManagerRemovesIt() {
         VirtualHost host = hosts.get(1);
         String id = host.skep("network create b1").expectSuccess().strip();

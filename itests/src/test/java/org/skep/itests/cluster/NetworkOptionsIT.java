@@ -13,7 +13,7 @@ import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
-/** Tests dual-stack, attachable, macvlan and bridge networks on two managers with IPv6 addresses. */
+/** Tests dual-stack and attachable networks on two managers with IPv6 addresses. */
 @TestClassOrder(ClassOrderer.OrderAnnotation.class)
 @LongTest
 class NetworkOptionsIT {
@@ -55,14 +55,6 @@ class NetworkOptionsIT {
     @Order(2)
     class Attachable extends AttachableNetworkCases {
         Attachable() {
-            super(NetworkOptionsIT.hosts, NetworkOptionsIT.swarm);
-        }
-    }
-
-    @Nested
-    @Order(3)
-    class OnHosts extends HostNetworkCases {
-        OnHosts() {
             super(NetworkOptionsIT.hosts, NetworkOptionsIT.swarm);
         }
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHosts;
 
-/** Tests overlay networks on three managers. */
+/** Tests overlay, macvlan and bridge networks on three managers. */
 @TestClassOrder(ClassOrderer.OrderAnnotation.class)
 class NetworksIT {
 
@@ -50,9 +50,17 @@ class NetworksIT {
         }
     }
 
-    /** Runs last, because a test replaces the ingress network. */
     @Nested
     @Order(3)
+    class OnHosts extends HostNetworkCases {
+        OnHosts() {
+            super(NetworksIT.hosts, NetworksIT.swarm);
+        }
+    }
+
+    /** Runs last, because a test replaces the ingress network. */
+    @Nested
+    @Order(4)
     class Services extends NetworkServiceCases {
         Services() {
             super(NetworksIT.hosts, NetworksIT.swarm);
