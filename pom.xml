@@ -90,16 +90,34 @@
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Test JVMs run for seconds, so they start quickly instead of optimizing. -->
-    <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:MetaspaceSize=128m</argLine>
+    <argLine>-XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:MetaspaceSize=128m ${test.jit}</argLine>
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- For modules whose tests derive keys or encrypt megabytes. bin/skepd explains the options. -->
+    <test.jit.optimizing>
+      -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000
+      -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000
+      -XX:-C1ProfileBranches -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls
+      -XX:-C1ProfileCheckcasts -XX:TypeProfileLevel=0 -XX:CompileCommand=quiet
+      -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.01
+      -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::*,0.01
+    </test.jit.optimizing>
     <!-- As in bin/skepd. Without a locale, Java supports only ASCII file names. -->
     <test.locale>C.UTF-8</test.locale>
 
+    <!-- The following values make "verify" fast and independent of the machine. The profile "full" changes them. -->
+    <!-- JUnit's tag expressions for *Test and *IT. See docs/internals/testing.md. -->
+    <skep.test.tags>basic | !requirements</skep.test.tags>
+    <skep.it.tags>basic</skep.it.tags>
+    <!-- The numbers of random runs -->
+    <skep.histories>100</skep.histories>
+    <skep.sequences>3</skep.sequences>
+    <skep.crash.rounds>1</skep.crash.rounds>
     <!-- Error Prone and the format check -->
-    <skipChecks>false</skipChecks>
+    <skipChecks>true</skipChecks>
     <spotless.check.skip>${skipChecks}</spotless.check.skip>
-
-    <!-- The Javadoc jars in share/sdk -->
-    <skipJavadoc>false</skipJavadoc>
+    <!-- The Javadoc jars in share/sdk, and the Debian package -->
+    <skipJavadoc>true</skipJavadoc>
+    <jdeb.skip>true</jdeb.skip>
 
     <!-- OSGi -->
     <felix.framework.version>7.0.5</felix.framework.version>
@@ -924,7 +942,7 @@
           </configuration>
           <executions>
             <execution>
-              <!-- Error Prone doubles the compile time, so it checks the main sources in a separate pass that only verify runs.
+              <!-- Error Prone doubles the compile time, so it checks the main sources in a separate pass that only "verify -Pfull" runs.
                    The goal is testCompile because the compile goal would make its output the module's artifact. -->
               <id>error-prone</id>
               <phase>pre-integration-test</phase>
@@ -1005,6 +1023,12 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
+            <groups>${skep.test.tags}</groups>
+            <systemPropertyVariables>
+              <skep.histories>${skep.histories}</skep.histories>
+              <skep.sequences>${skep.sequences}</skep.sequences>
+              <skep.crash.rounds>${skep.crash.rounds}</skep.crash.rounds>
+            </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
               <LC_ALL>${test.locale}</LC_ALL>
@@ -1016,12 +1040,11 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
+            <groups>${skep.it.tags}</groups>
             <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
               <LC_ALL>${test.locale}</LC_ALL>
             </environmentVariables>
-            <!-- By default, Failsafe honors only -DskipITs -->
-            <skipTests>${skipTests}</skipTests>
           </configuration>
         </plugin>
         <plugin>
@@ -1083,13 +1106,50 @@
 
   <profiles>
     <profile>
-      <!-- Builds the distribution as fast as possible: no tests are compiled, and there are no checks, no Javadoc and no Debian package. -->
+      <!-- Adds all other tests except the long tests, the checks and the packages. -->
+      <id>full</id>
+      <properties>
+        <skep.test.tags>any() | none()</skep.test.tags>
+        <skep.it.tags>any() | none()</skep.it.tags>
+        <!-- Without a value, each test uses its own number -->
+        <skep.histories />
+        <skep.sequences />
+        <skep.crash.rounds />
+        <skipChecks>false</skipChecks>
+        <skipJavadoc>false</skipJavadoc>
+        <jdeb.skip>false</jdeb.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that -Dtest names runs whatever its tags are. Otherwise the build would succeed without the test. -->
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <skep.test.tags>any() | none()</skep.test.tags>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-integration-test</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <skep.it.tags>any() | none()</skep.it.tags>
+        <!-- For PluginProjectIT -->
+        <skipJavadoc>false</skipJavadoc>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Builds the distribution as fast as possible: no tests are compiled. -->
       <id>quick</id>
       <properties>
         <skipTests>true</skipTests>
-        <jdeb.skip>true</jdeb.skip>
-        <skipJavadoc>true</skipJavadoc>
-        <skipChecks>true</skipChecks>
       </properties>
       <build>
         <plugins>

@@ -11,8 +11,9 @@
   <name>Skep: integration tests</name>
 
   <properties>
-    <!-- One JVM for each processor -->
-    <skep.itests.forks>1C</skep.itests.forks>
+    <!-- Three JVMs for two processors -->
+    <skep.itests.forks>1.5C</skep.itests.forks>
+    <skep.itests.skip>false</skep.itests.skip>
   </properties>
 
   <dependencies>
@@ -125,6 +126,7 @@
           <!-- Tests mostly wait for daemons, so they run in parallel. The slowest classes are last in the alphabet and start first -->
           <forkCount>${skep.itests.forks}</forkCount>
           <runOrder>reversealphabetical</runOrder>
+          <skip>${skep.itests.skip}</skip>
           <systemPropertyVariables>
             <skep.distribution>${maven.multiModuleProjectDirectory}/distribution/target/skep-${project.version}.tar.gz</skep.distribution>
             <skep.sources>${maven.multiModuleProjectDirectory}</skep.sources>
@@ -147,7 +149,7 @@
               <goal>integration-test</goal>
             </goals>
             <configuration>
-              <groups>alone</groups>
+              <groups>alone &amp; (${skep.it.tags})</groups>
             </configuration>
           </execution>
         </executions>

@@ -5,11 +5,11 @@ on:
     branches: [main]
   pull_request:
   schedule:
-    - cron: '17 2 * * 1' # the long tests
+    - cron: '17 2 * * 1'
   workflow_dispatch:
     inputs:
-      long:
-        description: Run the long tests instead of the regular tests
+      weekly:
+        description: Add the weekly tests, and use new seeds
         type: boolean
 
 permissions:
@@ -17,6 +17,13 @@ permissions:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [--readme, --modules, --shard 1/3, --shard 2/3, --shard 3/3]
+        include: >-
+          ${{ fromJSON((inputs.weekly || github.event_name == 'schedule')
+          && '[{"part": "--long"}, {"part": "--ordinary-user"}]' || '[]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     # .ci/run needs Debian 12, and the privileges to create namespaces and to start Docker Engines.
@@ -42,4 +49,7 @@ jobs:
         with:
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run ${{ (inputs.long || github.event_name == 'schedule') && '--long' || '' }}
+      - name: Choose new seeds
+        if: inputs.weekly || github.event_name == 'schedule'
+        run: echo "MAVEN_ARGS=-Dskep.seed=$GITHUB_RUN_ID -Dskep.fuzz.seed=$GITHUB_RUN_ID" | tee -a "$GITHUB_ENV"
+      - run: .ci/run ${{ matrix.part }}

@@ -11,6 +11,10 @@
   <artifactId>org.skep.backups</artifactId>
   <name>Skep: backups of the whole swarm</name>
 
+  <properties>
+    <test.jit>${test.jit.optimizing}</test.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.skep</groupId>

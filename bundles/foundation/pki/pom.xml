@@ -11,6 +11,10 @@
   <artifactId>org.skep.pki</artifactId>
   <name>Skep: keys and certificates</name>
 
+  <properties>
+    <test.jit>${test.jit.optimizing}</test.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.skep</groupId>

@@ -11,6 +11,12 @@
   <artifactId>org.skep.store</artifactId>
   <name>Skep: replicated store</name>
 
+  <properties>
+    <test.jit>${test.jit.optimizing}</test.jit>
+    <!-- Later modules wait for these tests -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.skep</groupId>

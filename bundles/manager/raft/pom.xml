@@ -11,6 +11,10 @@
   <artifactId>org.skep.raft</artifactId>
   <name>Skep: Raft consensus</name>
 
+  <properties>
+    <test.jit>${test.jit.optimizing}</test.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.skep</groupId>

@@ -7,6 +7,7 @@ import static org.skep.api.testing.Requirement.ORDINARY_USER;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.testing.Requires;
@@ -49,6 +50,7 @@ class StateDirectoryTest {
 
     @Test
     @Requires(ORDINARY_USER)
+    @Tag("basic")
     void reportsMissingPermission() throws Exception {
         Path locked = Files.createDirectory(
                 temp.resolve("locked"),

@@ -2,7 +2,6 @@ package org.skep.itests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.skep.api.testing.Requirement.ORDINARY_USER;
 import static org.skep.api.testing.Requirement.SCRIPT;
 
 import java.io.IOException;
@@ -129,18 +128,6 @@ class DaemonIT {
             assertThat(result.err()).contains("127.0.0.1:" + taken.getLocalPort());
             assertThat(result.err()).doesNotContain("Exception");
         }
-    }
-
-    @Test
-    @Requires(ORDINARY_USER)
-    void reportsUnwritableStateDirectoryInOneLine(@TempDir Path directory) {
-        assertThat(directory.toFile().setReadOnly()).isTrue();
-        Path foreign = directory.resolve("state");
-
-        Result result = ProcessRunner.run(List.of(Distribution.unpack().skepd(), "--state-dir", foreign.toString()));
-
-        assertThat(result.status()).isNotZero();
-        assertThat(result.err().lines()).hasSize(1).first().asString().contains(foreign.toString());
     }
 
     @Test

@@ -32,6 +32,11 @@ public record Distribution(Path home) {
         return new Distribution(home(WORK));
     }
 
+    /** Returns the build's own directory, which the README uses. The directory has no class-data archives. */
+    static Distribution built() {
+        return new Distribution(home(ARCHIVE.getParent()));
+    }
+
     /** Returns a file that all test JVMs share. Creates the file under a lock, unless it is newer than its source. */
     public static synchronized Path sharedFile(String name, Path source, Consumer<Path> creator) {
         Path file = WORK.resolve(name);

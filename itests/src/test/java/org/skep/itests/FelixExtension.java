@@ -70,7 +70,7 @@ final class FelixExtension implements BeforeAllCallback, AfterAllCallback, Invoc
     }
 
     private static Option[] options() {
-        Distribution distribution = Distribution.unpack();
+        Distribution distribution = Distribution.built();
         List<Option> options = new ArrayList<>(List.of(
                 cleanCaches(),
                 frameworkProperty("org.osgi.framework.bundle.parent").value("app"),

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -23,6 +24,7 @@ import org.skep.api.volume.VolumeDriver;
 /** Changes a driver and its library in a running framework. The container requires a public class. */
 @ExtendWith(FelixExtension.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("basic")
 public class PluginLifecycleIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.skep.api.testing.FreePort;
 import org.skep.api.testing.Requires;
@@ -26,7 +27,7 @@ class QuickStartIT {
     private final Sandbox sandbox;
 
     QuickStartIT() throws IOException {
-        sandbox = new Sandbox();
+        sandbox = new Sandbox(Distribution.built());
     }
 
     @AfterEach
@@ -35,6 +36,7 @@ class QuickStartIT {
     }
 
     @Test
+    @Tag("basic")
     void readmeWorksAsWritten() throws IOException {
         assertThat(follow("README.md"))
                 .contains(

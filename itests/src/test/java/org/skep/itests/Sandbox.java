@@ -24,7 +24,11 @@ final class Sandbox implements AutoCloseable {
     private final Path home = Files.createDirectory(root.resolve("home"));
     private final Path temporary = Files.createDirectory(root.resolve("tmp"));
 
-    Sandbox() throws IOException {}
+    private final Distribution distribution;
+
+    Sandbox(Distribution distribution) throws IOException {
+        this.distribution = distribution;
+    }
 
     /** A directory for the test's own files. */
     Path root() {
@@ -37,7 +41,7 @@ final class Sandbox implements AutoCloseable {
 
     /** Returns the command that runs a script in the source tree, as the sandbox's user. */
     List<String> command(String script) {
-        String path = Distribution.unpack().home().resolve("bin") + ":" + System.getenv("PATH");
+        String path = distribution.home().resolve("bin") + ":" + System.getenv("PATH");
         return List.of(
                 "env",
                 "-C",

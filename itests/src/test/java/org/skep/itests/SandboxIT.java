@@ -26,7 +26,7 @@ class SandboxIT {
     private final Sandbox sandbox;
 
     SandboxIT() throws IOException {
-        sandbox = new Sandbox();
+        sandbox = new Sandbox(Distribution.unpack());
     }
 
     @AfterEach
@@ -73,7 +73,7 @@ class SandboxIT {
     void stoppedSandboxKeepsItsAddresses() throws IOException {
         sandbox.run("skep-sandbox start --nodes 1; skep-sandbox kill node1").expectSuccess();
 
-        try (Sandbox other = new Sandbox()) {
+        try (Sandbox other = new Sandbox(Distribution.unpack())) {
             other.run("skep-sandbox start --nodes 1").expectSuccess();
 
             assertThat(other.address("node1")).isNotEqualTo(sandbox.address("node1"));

@@ -17,7 +17,7 @@ class StaleManagerIT {
 
     @Test
     void rejoinsManagersThatWerePromotedAfterItsLastSave() throws Exception {
-        try (Sandbox sandbox = new Sandbox()) {
+        try (Sandbox sandbox = new Sandbox(Distribution.unpack())) {
             sandbox.run("skep-sandbox start").expectSuccess();
             Path state = sandbox.directory().resolve("node1");
             stopDaemon(state);

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.skep.api.SkepException;
@@ -23,12 +24,14 @@ import org.skep.protocol.TaskState;
 import org.skep.store.Kind;
 
 /** Checks invariants of address and port allocation under random sequences of changes. */
+@Tag("seeded")
 class AddressPropertiesTest {
 
     private static final List<String> NETWORKS = List.of("small", "large");
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, 300);
+        long first = Long.getLong("skep.seed", 1);
+        return LongStream.range(first, first + Integer.getInteger("skep.sequences", 300));
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -12,8 +12,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.skep.allocator.Allocator;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmMembership;
@@ -58,11 +60,14 @@ class RandomFaultConvergenceTest {
     private Random random;
     private int image;
 
+    static LongStream seeds() {
+        long first = Long.getLong("skep.seed", 1);
+        return LongStream.range(first, first + Integer.getInteger("skep.sequences", 28));
+    }
+
     @ParameterizedTest
-    @ValueSource(
-            longs = {
-                1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28
-            })
+    @MethodSource("seeds")
+    @Tag("seeded")
     void convergesAfterRandomFaults(long seed) {
         random = new Random(seed);
         store.write(

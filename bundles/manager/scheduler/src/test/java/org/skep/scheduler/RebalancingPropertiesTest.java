@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.skep.protocol.Node;
@@ -16,14 +17,17 @@ import org.skep.scheduler.rebalance.RebalancePlanner;
 import org.skep.scheduler.strategy.StrategyRegistry;
 
 /** Checks invariants of rebalancing plans after random sequences of changes. */
+@Tag("seeded")
 class RebalancingPropertiesTest {
 
     static LongStream manySeeds() {
-        return LongStream.rangeClosed(1, 300);
+        long first = Long.getLong("skep.seed", 1);
+        return LongStream.range(first, first + Integer.getInteger("skep.sequences", 300));
     }
 
     static LongStream fewSeeds() {
-        return LongStream.rangeClosed(1, 100);
+        long first = Long.getLong("skep.seed", 1);
+        return LongStream.range(first, first + Integer.getInteger("skep.sequences", 100));
     }
 
     /**

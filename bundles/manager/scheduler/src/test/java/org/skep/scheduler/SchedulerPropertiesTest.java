@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.skep.protocol.GenericResource;
@@ -33,14 +34,17 @@ import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
 
 /** Checks invariants of the scheduler under random sequences of changes. */
+@Tag("seeded")
 class SchedulerPropertiesTest {
 
     static LongStream manySeeds() {
-        return LongStream.rangeClosed(1, 300);
+        long first = Long.getLong("skep.seed", 1);
+        return LongStream.range(first, first + Integer.getInteger("skep.sequences", 300));
     }
 
     static LongStream fewSeeds() {
-        return LongStream.rangeClosed(1, 100);
+        long first = Long.getLong("skep.seed", 1);
+        return LongStream.range(first, first + Integer.getInteger("skep.sequences", 100));
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,18 +53,18 @@ class RandomRunTest {
                     "the key does not affect whether a task may stop"));
 
     @Test
+    @Tag("seeded")
     void operationsKeepServicesWorking() throws IOException {
 
-        int runs = Integer.getInteger("skep.sequences", DEFAULT_RUNS);
-        Set<String> covered = RandomRun.SEEDS.check(runs);
-        // A few runs, as for the reproduction of a failure, cannot use every feature.
-        if (runs >= DEFAULT_RUNS) {
+        Optional<Set<String>> covered = RandomRun.SEEDS.check(DEFAULT_RUNS);
+
+        if (covered.isPresent()) {
             assertThat(Stream.of(changingMethods(), composeKeys(), pluginKeys(), components())
                             .flatMap(names -> names))
                     .as("the features that must be generated or excluded")
                     .contains("UpdateService", "deploy.replicas", "x-skep.routes", "RouteController", "MoveController")
                     .allMatch(feature -> EXCLUDED.keySet().stream().anyMatch(feature::matches)
-                            || covered.stream()
+                            || covered.get().stream()
                                     .anyMatch(used ->
                                             (used + ".").startsWith(feature + ".") || feature.startsWith(used + ".")));
         }

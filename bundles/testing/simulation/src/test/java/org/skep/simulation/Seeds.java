@@ -3,6 +3,7 @@ package org.skep.simulation;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 
@@ -27,8 +28,13 @@ record Seeds(int stepCount, Run run) {
         }
     }
 
-    /** Begins with the seed {@code -Dskep.seed}, and returns the features that the runs have used. */
-    Set<String> check(int count) throws IOException {
+    /**
+     * Runs {@code -Dskep.sequences} seeds, and begins with {@code -Dskep.seed}.
+     *
+     * @return the features that the runs have used; empty after fewer runs than the default, which cannot use them all
+     */
+    Optional<Set<String>> check(int defaultCount) throws IOException {
+        int count = Integer.getInteger("skep.sequences", defaultCount);
         long first = Long.getLong("skep.seed", 1);
         Set<String> covered = new HashSet<>();
         for (long seed = first; seed < first + count; seed++) {
@@ -39,7 +45,7 @@ record Seeds(int stepCount, Run run) {
             }
             covered.addAll(report.covered());
         }
-        return covered;
+        return count < defaultCount ? Optional.empty() : Optional.of(covered);
     }
 
     /** Returns the report of a run that violates the same rule, and from which no step can be left out. */

@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.skep.api.SkepException;
@@ -18,6 +19,7 @@ import org.skep.simulation.manager.Clients;
 import org.skep.store.SpecsInUse;
 
 /** Checks the availability during rolling updates at every moment, with slow starts, elections and a failing store. */
+@Tag("seeded")
 class UpdateInvariantsTest {
     private static final Duration TICK = Duration.ofMillis(250);
     private static final int MAX_TICKS = 600;

@@ -3,9 +3,11 @@ package org.skep.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the rules for data against random commands and faults, including those that discard data on purpose. */
+@Tag("seeded")
 class VolumeDataModelTest {
     private static final int STEPS = 40;
 
@@ -13,7 +15,7 @@ class VolumeDataModelTest {
     void noSequenceLosesDataOrUsesOutdatedDataSilently() throws IOException {
         Seeds seeds = new Seeds(STEPS, VolumeRun::run);
 
-        assertThat(seeds.check(Integer.getInteger("skep.sequences", 80)))
+        seeds.check(80).ifPresent(covered -> assertThat(covered)
                 .as("the commands that had an effect")
                 .contains(
                         "deploy",
@@ -28,6 +30,6 @@ class VolumeDataModelTest {
                         "use-node",
                         "volume rm",
                         "swarm restore",
-                        "force-new-cluster");
+                        "force-new-cluster"));
     }
 }

@@ -18,6 +18,7 @@ import org.apache.sshd.client.channel.ChannelShell;
 import org.apache.sshd.client.channel.ClientChannelEvent;
 import org.apache.sshd.client.session.ClientSession;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,9 +41,10 @@ class SshScriptTest extends SshServerSetup {
     }
 
     @Test
+    @Tag("seeded")
     void splitsAndQuotesLikeDash() throws Exception {
         try (ClientSession session = login("local", localKey())) {
-            for (int seed = 0; seed < 20; seed++) {
+            for (int seed = 0; seed < Integer.getInteger("skep.sequences", 20); seed++) {
                 String script = new ScriptGenerator(new Random(seed)).script();
                 Path file = Files.writeString(state.resolve("script"), script);
                 String expected = runWithDash(file);

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.fail;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs thousands of short histories with injected faults. {@code -Dskep.histories=N} sets their number, and
  * {@code -Dskep.seed=N} the first seed.
  */
+@Tag("seeded")
 class SimulationTest {
 
     private static final int HISTORIES = Integer.getInteger("skep.histories", 2_000);

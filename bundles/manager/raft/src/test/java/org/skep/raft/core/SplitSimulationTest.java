@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.fail;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs histories in which old managers return after force-new-cluster. The options are those of {@link SimulationTest}. */
+@Tag("seeded")
 class SplitSimulationTest {
 
     private static final int HISTORIES = Integer.getInteger("skep.histories", 2_000) / 40 + 1;

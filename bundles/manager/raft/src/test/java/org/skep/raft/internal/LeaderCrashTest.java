@@ -21,6 +21,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.SkepException;
@@ -54,6 +55,7 @@ class LeaderCrashTest {
     }
 
     @Test
+    @Tag("seeded")
     void neitherLosesNorDuplicatesAcknowledgedWrites() throws Exception {
         TestRaftCluster swarm = new TestRaftCluster(directory, TestAuthority.of(directory.resolve("authority")));
         for (String node : NODES) {

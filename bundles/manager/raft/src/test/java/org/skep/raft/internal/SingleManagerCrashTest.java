@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ class SingleManagerCrashTest {
     Path state;
 
     @Test
+    @Tag("seeded")
     void losesNoConfirmedWrite() throws Exception {
         Random random = new Random();
         Set<String> confirmed = new HashSet<>();

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,8 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
  * and the shortest sequence that still fails. {@code -Dskep.seed} sets the first seed, {@code -Dskep.sequences} the
  * number of sequences, and {@code -Dskep.failures} the number of failures after which the test ends.
  */
+@Tag("seeded")
 class ReleaseModelTest {
     private static final int STEPS = 25;
+    private static final int DEFAULT_SEQUENCES = 50;
 
     @TempDir
     Path stateDir;
@@ -30,7 +33,7 @@ class ReleaseModelTest {
     @Test
     void failedReleasesChangeNothingAndReportedBackupsCanBeRestored() throws IOException, InterruptedException {
         long first = Long.getLong("skep.seed", 1);
-        long end = first + Integer.getInteger("skep.sequences", 50);
+        long end = first + Integer.getInteger("skep.sequences", DEFAULT_SEQUENCES);
         List<String> failures = new ArrayList<>();
         for (long seed = first; seed < end && failures.size() < Integer.getInteger("skep.failures", 1); seed++) {
             List<Long> steps = new SplittableRandom(seed).longs(STEPS).boxed().toList();
@@ -42,6 +45,13 @@ class ReleaseModelTest {
         assertThat(failures)
                 .withFailMessage(() -> String.join("\n\n", failures))
                 .isEmpty();
+        // A few sequences cannot use every command.
+        if (end - first >= DEFAULT_SEQUENCES) {
+            assertAllCommandsHadAnEffect();
+        }
+    }
+
+    private void assertAllCommandsHadAnEffect() {
         assertThat(accepted)
                 .as("the commands that had an effect")
                 .contains(
