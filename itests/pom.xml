@@ -11,8 +11,8 @@
   <name>Skep: integration tests</name>
 
   <properties>
-    <!-- Three JVMs for two processors -->
-    <skep.itests.forks>1.5C</skep.itests.forks>
+    <!-- One JVM for each processor. With more, a daemon can need half a minute to start. -->
+    <skep.itests.forks>1C</skep.itests.forks>
     <skep.itests.skip>false</skep.itests.skip>
   </properties>
 
