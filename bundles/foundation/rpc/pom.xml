@@ -11,6 +11,11 @@
   <artifactId>org.skep.rpc</artifactId>
   <name>Skep: RPC between nodes</name>
 
+  <properties>
+    <!-- Later modules wait for these tests -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.skep</groupId>
