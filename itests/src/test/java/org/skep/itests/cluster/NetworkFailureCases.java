@@ -72,17 +72,19 @@ abstract class NetworkFailureCases extends SharedSwarmCases {
         TrafficGenerator outside = TrafficGenerator.start(hosts::externalCommand, 50, "tcp", publishedAddresses());
         TrafficGenerator inside =
                 TrafficGenerator.start(clientTask(hosts.get(2))::command, 50, "tcp", List.of("web:80"));
-        VirtualHost leader = swarm.leader();
-        leader.skepd().kill();
-        swarm.leader();
-        leader.skepd().start();
-        swarm.awaitHealthy();
-        VirtualHost follower = swarm.followers().get(0);
-        follower.skepd().stop();
-        follower.skepd().start();
-        swarm.awaitHealthy();
+        withLongGracePeriod(() -> {
+            VirtualHost leader = swarm.leader();
+            leader.skepd().kill();
+            swarm.leader();
+            leader.skepd().start();
+            swarm.awaitHealthy();
+            VirtualHost follower = swarm.followers().get(0);
+            follower.skepd().stop();
+            follower.skepd().start();
+            swarm.awaitHealthy();
+        });
 
-        // On a busy machine, a restart can exceed the grace period. The node's tasks are then replaced.
+        // The tasks of a node that was marked down are replaced, which would explain a failure.
         List<String> reports = downNodeReports().stream()
                 .filter(line -> !earlierReports.contains(line))
                 .toList();

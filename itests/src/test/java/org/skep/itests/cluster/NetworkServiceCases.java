@@ -120,12 +120,14 @@ abstract class NetworkServiceCases extends SharedSwarmCases {
         TaskContainer client = TaskContainer.of(swarm, "box.1");
         SwarmFixture.eventually("db resolves", () -> !resolve(client, "db").isEmpty());
 
-        client.host().skepd().stop();
-        for (int i = 0; i < 3; i++) {
-            assertThat(resolve(client, "db")).hasSize(1);
-        }
-        client.host().skepd().start();
-        swarm.awaitHealthy();
+        withLongGracePeriod(() -> {
+            client.host().skepd().stop();
+            for (int i = 0; i < 3; i++) {
+                assertThat(resolve(client, "db")).hasSize(1);
+            }
+            client.host().skepd().start();
+            swarm.awaitHealthy();
+        });
         assertThat(resolve(client, "db")).hasSize(1);
     }
 

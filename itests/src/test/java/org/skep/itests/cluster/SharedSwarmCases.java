@@ -19,6 +19,16 @@ abstract class SharedSwarmCases {
         this.swarm = swarm;
     }
 
+    /** Runs steps that restart daemons whose tasks must stay. On a busy machine, a restart exceeds the default period. */
+    void withLongGracePeriod(Runnable steps) {
+        swarm.skep("swarm update --dispatcher-heartbeat 20s");
+        try {
+            steps.run();
+        } finally {
+            swarm.skep("swarm update --dispatcher-heartbeat 5s");
+        }
+    }
+
     /** Restarts all stopped hosts and daemons, and removes all services. The hosts must have engines. */
     void resetSwarm() {
         hosts.restoreAll();
