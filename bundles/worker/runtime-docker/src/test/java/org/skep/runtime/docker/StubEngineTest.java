@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 import static org.skep.api.testing.Eventually.eventually;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -335,8 +336,19 @@ class StubEngineTest {
         server.createContext("/v1.45/images/create", exchange -> {
             exchange.sendResponseHeaders(200, 1000);
             exchange.getResponseBody().write("{\"status\":\"Downloading\"}\n".getBytes(StandardCharsets.UTF_8));
+            exchange.getResponseBody().flush();
             exchange.close();
         });
+        assertPullFindsEngineUnavailable();
+    }
+
+    @Test
+    void treatsPullWithoutResponseAsUnavailableEngine() {
+        server.createContext("/v1.45/images/create", HttpExchange::close);
+        assertPullFindsEngineUnavailable();
+    }
+
+    private void assertPullFindsEngineUnavailable() {
         assertThatThrownBy(() -> new ImagePuller(engine, Duration.ofSeconds(10)).pull("one:1", ""))
                 .asInstanceOf(type(SkepException.class))
                 .extracting(SkepException::code)

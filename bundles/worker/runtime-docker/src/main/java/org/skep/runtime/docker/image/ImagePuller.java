@@ -232,8 +232,11 @@ public final class ImagePuller {
         } catch (SkepException e) {
             // The cause may be an unavailable engine instead of the registry, so check the engine.
             engine.probe();
-            if (e.getCause() instanceof IOException broken) {
-                throw engine.unavailable(EngineErrors.toLine(broken), broken);
+            // The client wraps the exception if the connection breaks before the response begins.
+            for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
+                if (cause instanceof IOException broken) {
+                    throw engine.unavailable(EngineErrors.toLine(broken), broken);
+                }
             }
             throw e;
         }
