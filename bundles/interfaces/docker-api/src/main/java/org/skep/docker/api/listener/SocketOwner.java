@@ -54,13 +54,15 @@ record SocketOwner(Optional<UserPrincipal> user, Optional<GroupPrincipal> group,
     static SocketOwner parse(String text) throws IOException {
         UserPrincipalLookupService lookup = FileSystems.getDefault().getUserPrincipalLookupService();
         int colon = text.indexOf(':');
+        // The exception of Java 25 does not have the name.
+        String name = text.substring(0, Math.max(colon, 0));
         try {
-            return new SocketOwner(
-                    colon <= 0 ? Optional.empty() : Optional.of(lookup.lookupPrincipalByName(text.substring(0, colon))),
-                    Optional.of(lookup.lookupPrincipalByGroupName(text.substring(colon + 1))),
-                    true);
+            Optional<UserPrincipal> user =
+                    name.isEmpty() ? Optional.empty() : Optional.of(lookup.lookupPrincipalByName(name));
+            name = text.substring(colon + 1);
+            return new SocketOwner(user, Optional.of(lookup.lookupPrincipalByGroupName(name)), true);
         } catch (UserPrincipalNotFoundException e) {
-            throw new IOException("this host has no user or group '" + e.getName() + "'", e);
+            throw new IOException("this host has no user or group '" + name + "'", e);
         }
     }
 
