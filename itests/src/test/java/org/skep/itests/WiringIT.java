@@ -52,8 +52,8 @@ public class WiringIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     /** Threads of the framework and its bundles, of the JVM, and of the test runner. */
-    private static final Pattern FOREIGN_THREADS =
-            Pattern.compile("Felix.*|SCR .*|CM .*|process reaper.*|Common-Cleaner|BundleWatcher.*|awaitility.*");
+    private static final Pattern FOREIGN_THREADS = Pattern.compile(
+            "Felix.*|SCR .*|CM .*|process reaper.*|Common-Cleaner|VirtualThread-unblocker|BundleWatcher.*|awaitility.*");
 
     @Test
     @Order(1)
