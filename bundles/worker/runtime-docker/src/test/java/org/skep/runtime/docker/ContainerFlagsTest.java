@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.skep.api.testing.Eventually.eventually;
+import static org.skep.api.testing.Requirement.ROOT;
 import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -286,6 +287,7 @@ class ContainerFlagsTest {
     }
 
     @Test
+    @Requires(ROOT) // to delete the files that the engine creates
     void createsMissingBindSource() throws Exception {
         Path missing = directory.resolve("a/b");
         assertThat(output(shell("ls -d /data").mounts(List.of(bound(missing, true)))))

@@ -3,6 +3,7 @@ package org.skep.runtime.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.api.testing.Eventually.eventually;
+import static org.skep.api.testing.Requirement.ROOT;
 import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 
 import com.github.dockerjava.api.command.BuildImageResultCallback;
@@ -342,6 +343,7 @@ class DockerRuntimeTest {
     }
 
     @Test
+    @Requires(ROOT) // to delete the files that the engine creates
     void populatesEmptyVolumeFromImage() throws Exception {
         Path empty = Files.createDirectory(directory.resolve("empty"));
         Path full = Files.createDirectory(directory.resolve("full"));
