@@ -63,6 +63,11 @@ sub become_task {
     umask 022;
     no warnings 'exec';
     exec { $argv[0] } @argv;
+    my $error = $! + 0;
+    # The search also fails with EACCES if the user cannot enter some directory of the PATH.
+    $error = POSIX::ENOENT() if $error == POSIX::EACCES() && $argv[0] !~ m{/}
+        && !grep { -e "$_/$argv[0]" } split /:/, $ENV{PATH} // '';
+    $! = $error;
     return "cannot run '$argv[0]': $!";
 }
 

@@ -291,6 +291,15 @@ class ProcessRuntimeDriverTest extends ExecContract {
     }
 
     @Test
+    @Requires(ROOT)
+    void inaccessibleDirectoryOnThePathDoesNotHideAMissingCommand(@TempDir Path ofRoot) throws Exception {
+        TaskController controller =
+                controller(task(missingCommand().user("nobody").env(List.of("PATH=" + ofRoot + ":/bin"))));
+        controller.prepare();
+        assertThatThrownBy(controller::start).hasMessage("cannot run 'no-such-command': No such file or directory");
+    }
+
+    @Test
     void namesMissingCommandInError() throws Exception {
         TaskController controller = controller(task(missingCommand()));
         controller.prepare();
