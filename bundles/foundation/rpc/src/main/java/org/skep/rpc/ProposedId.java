@@ -3,6 +3,7 @@ package org.skep.rpc;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ServerCallHandler;
+import java.util.Optional;
 import org.skep.protocol.Ids;
 import org.skep.rpc.transport.RpcHeaders;
 
@@ -27,7 +28,11 @@ public final class ProposedId {
 
     /** Returns the ID proposed for the current call, or a random ID. */
     public static String orRandom() {
-        String proposed = CURRENT.get();
-        return proposed != null && Ids.isWellFormed(proposed) ? proposed : Ids.random();
+        return current().orElseGet(Ids::random);
+    }
+
+    /** Returns the ID proposed for the current call. */
+    public static Optional<String> current() {
+        return Optional.ofNullable(CURRENT.get()).filter(Ids::isWellFormed);
     }
 }

@@ -14,4 +14,7 @@ public interface Position {
      * on the number of changes.
      */
     Optional<Set<Changed>> changesSince(Position earlier, Kind kind);
+
+    /** Returns whether one of the latest changes of any table created, changed or deleted the object with this ID. */
+    boolean changedRecently(String id);
 }

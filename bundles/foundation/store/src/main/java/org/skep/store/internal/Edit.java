@@ -3,6 +3,7 @@ package org.skep.store.internal;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.skep.store.Position;
 
 /**
@@ -43,6 +44,12 @@ final class Edit {
             periodStart.previous = null;
         }
         return new Edit(object, this, continuesPeriod);
+    }
+
+    boolean changedRecently(String id) {
+        return Stream.iterate(this, edit -> edit != null && edit != NONE, edit -> edit.previous)
+                .limit(MIN_RETAINED_EDITS)
+                .anyMatch(edit -> edit.changed.id().equals(id));
     }
 
     /** Returns the changes of both tables since their common ancestor; empty if some of these changes were dropped. */

@@ -88,6 +88,11 @@ final class Tables {
         public Optional<Set<Changed>> changesSince(Position earlier, Kind kind) {
             return byKind.get(kind.ordinal()).differences(((LastEdits) earlier).byKind.get(kind.ordinal()));
         }
+
+        @Override
+        public boolean changedRecently(String id) {
+            return byKind.stream().anyMatch(last -> last.changedRecently(id));
+        }
     }
 
     Capacity capacity() {

@@ -26,6 +26,7 @@ import org.skep.control.support.ChangeSignal;
 import org.skep.control.support.ConsensusTracker;
 import org.skep.control.support.DynamicReference;
 import org.skep.protocol.session.NodeRequestBroker;
+import org.skep.rpc.ProposedId;
 import org.skep.store.Capacity;
 import org.skep.store.Consensus;
 import org.skep.store.Kind;
@@ -235,7 +236,19 @@ public final class ManagerStore {
      * in the managers' memory is refused.
      */
     public <T> T update(Function<Transaction, T> change) {
-        return updateWithoutCapacityCheck(withinCapacity(change));
+        return updateWithoutCapacityCheck(atMostOnce(withinCapacity(change)));
+    }
+
+    /** A repeated call must not create its object again, even if another user has removed the object in between. */
+    private static <T> Function<Transaction, T> atMostOnce(Function<Transaction, T> change) {
+        Optional<String> id = ProposedId.current();
+        return tx -> {
+            if (id.isPresent() && tx.position().changedRecently(id.get())) {
+                throw SkepException.state(
+                        ErrorCodes.NAME_CONFLICT, "an earlier attempt has created the object " + id.get(), "");
+            }
+            return change.apply(tx);
+        };
     }
 
     /** Like {@link #update}, for a change that checks the capacity itself. */

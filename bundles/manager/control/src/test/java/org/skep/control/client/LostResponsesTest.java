@@ -136,6 +136,19 @@ class LostResponsesTest {
     }
 
     @Test
+    void doesNotRecreateObjectThatAnotherCallerRemoved() {
+        assertThatThrownBy(() -> callDuringElection(
+                        Progress.ALL_THE_WAY,
+                        () -> caller.services().create(service("web"), ANN),
+                        () -> other.services().remove("web")))
+                .cause()
+                .isInstanceOfSatisfying(
+                        SkepException.class, e -> assertThat(e.code()).isEqualTo("OUTCOME_UNKNOWN"));
+
+        assertThat(caller.services().list()).isEmpty();
+    }
+
+    @Test
     void aServiceWithoutANameIsFoundByItsId() throws Exception {
         Service made = interrupted(Progress.ALL_THE_WAY, () -> caller.services().create(service(""), ANN));
 
