@@ -111,6 +111,17 @@ abstract class NetworkServiceCases extends SharedSwarmCases {
         upstreamDns.destroy();
     }
 
+    @Test
+    void namesResolveWithTheOptionNdots() {
+        swarm.skep("network create -d overlay net");
+        swarm.skep(
+                "service create --detach --name box --network net --dns-option ndots:2" + TrafficGenerator.CLIENT_TASK);
+        TaskContainer client = TaskContainer.of(swarm, "box.1");
+
+        SwarmFixture.eventually("box resolves", () -> !resolve(client, "box").isEmpty());
+        assertThat(client.run("busybox", "cat", "/etc/resolv.conf").out()).contains("options ndots:2");
+    }
+
     /** While the local daemon is down, the DNS servers of other hosts respond. */
     @Test
     void serviceDiscoveryWorksWhileLocalDaemonIsDown() {

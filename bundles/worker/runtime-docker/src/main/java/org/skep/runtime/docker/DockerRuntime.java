@@ -55,6 +55,7 @@ import org.skep.runtime.docker.container.EngineLogDefaults;
 import org.skep.runtime.docker.container.EngineVolumes;
 import org.skep.runtime.docker.container.LogSizeLimiter;
 import org.skep.runtime.docker.container.OwnerLabels;
+import org.skep.runtime.docker.container.ResolverOptions;
 import org.skep.runtime.docker.image.ImageCleanupTimer;
 import org.skep.runtime.docker.image.ImageDirectory;
 import org.skep.runtime.docker.image.ImagePuller;
@@ -87,6 +88,7 @@ public final class DockerRuntime implements RuntimeDriver {
     private static final int STOP_THREADS = 64;
 
     private final ApiSocket apiSocket;
+    private final ResolverOptions resolverOptions;
 
     private final Duration infoTimeout;
     private final Duration registryTimeout;
@@ -125,6 +127,7 @@ public final class DockerRuntime implements RuntimeDriver {
                 INFO_TIMEOUT,
                 REGISTRY_TIMEOUT,
                 ApiSocket.of(config),
+                ResolverOptions.of(config),
                 cleanup.pulledImages(),
                 ImageDirectory.of(config),
                 config.publishAddress());
@@ -147,6 +150,7 @@ public final class DockerRuntime implements RuntimeDriver {
                 infoTimeout,
                 registryTimeout,
                 ApiSocket.NONE,
+                ResolverOptions.UNCHANGED,
                 Optional.empty(),
                 ImageDirectory.DEFAULT,
                 Optional.empty());
@@ -159,6 +163,7 @@ public final class DockerRuntime implements RuntimeDriver {
             Duration infoTimeout,
             Duration registryTimeout,
             ApiSocket apiSocket,
+            ResolverOptions resolverOptions,
             Optional<PulledImages> pulledImages,
             ImageDirectory imageDirectory,
             Optional<String> publishAddress) {
@@ -166,6 +171,7 @@ public final class DockerRuntime implements RuntimeDriver {
         this.pulledImages = pulledImages;
         this.imageDirectory = imageDirectory;
         this.apiSocket = apiSocket;
+        this.resolverOptions = resolverOptions;
         this.infoTimeout = infoTimeout;
         this.registryTimeout = registryTimeout;
         this.membership = membership.orElse(null);
@@ -327,6 +333,7 @@ public final class DockerRuntime implements RuntimeDriver {
                 images,
                 events,
                 new LogSizeLimiter(logDefaults),
+                resolverOptions,
                 inspectExecutor,
                 stopExecutor);
     }

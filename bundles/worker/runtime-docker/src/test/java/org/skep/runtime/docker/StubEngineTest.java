@@ -57,6 +57,7 @@ import org.skep.runtime.docker.container.ContainerLogReader;
 import org.skep.runtime.docker.container.DockerTaskController;
 import org.skep.runtime.docker.container.LogSizeLimiter;
 import org.skep.runtime.docker.container.OwnerLabels;
+import org.skep.runtime.docker.container.ResolverOptions;
 import org.skep.runtime.docker.exec.DockerExecSession;
 import org.skep.runtime.docker.image.ImagePuller;
 
@@ -550,6 +551,7 @@ class StubEngineTest {
                     new ImagePuller(engine, Duration.ofSeconds(1)),
                     heard,
                     LOG_LIMITER,
+                    ResolverOptions.UNCHANGED,
                     threads,
                     threads);
             task.prepare();
@@ -613,6 +615,7 @@ class StubEngineTest {
                 new ImagePuller(engine, Duration.ofSeconds(1)),
                 withoutEvents,
                 LOG_LIMITER,
+                ResolverOptions.UNCHANGED,
                 threads,
                 threads);
     }

@@ -84,6 +84,7 @@ public final class DockerTaskController implements TaskController {
     private final ImagePuller images;
     private final ContainerEventMonitor events;
     private final LogSizeLimiter logLimiter;
+    private final ResolverOptions resolverOptions;
     private final ContainerLifecycle lifecycle;
     private final Set<ContainerLogReader> logs = ConcurrentHashMap.newKeySet();
     private final Set<DockerExecSession> execs = ConcurrentHashMap.newKeySet();
@@ -109,6 +110,7 @@ public final class DockerTaskController implements TaskController {
             ImagePuller images,
             ContainerEventMonitor events,
             LogSizeLimiter logLimiter,
+            ResolverOptions resolverOptions,
             Executor inspectExecutor,
             Executor stopExecutor) {
         this.task = task;
@@ -118,6 +120,7 @@ public final class DockerTaskController implements TaskController {
         this.images = images;
         this.events = events;
         this.logLimiter = logLimiter;
+        this.resolverOptions = resolverOptions;
         this.lifecycle = new ContainerLifecycle(task, engine, inspectExecutor, stopExecutor, this::stop);
     }
 
@@ -254,8 +257,11 @@ public final class DockerTaskController implements TaskController {
                         network -> allAtOnce || network.equals(task.networks().get(0))));
         String path = "/containers/create?name=" + URLEncoder.encode(task.name(), StandardCharsets.UTF_8);
         LogDriver log = logLimiter.apply(task);
-        JsonNode created =
-                engine.call(client -> engine.raw().post(path, request.body(networksByJoinAtCreation.get(true), log)));
+        JsonNode body = request.body(networksByJoinAtCreation.get(true), log);
+        if (!request.networks().isEmpty()) {
+            resolverOptions.apply(task.container(), body.withObjectProperty("HostConfig"));
+        }
+        JsonNode created = engine.call(client -> engine.raw().post(path, body));
         String id = created.path("Id").asText();
         checkWarnings(id, created.path("Warnings"));
         connect(id, networksByJoinAtCreation.get(false));
