@@ -1,6 +1,5 @@
 package org.skep.shell.commands.network;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -11,17 +10,16 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.api.node.EngineAddress;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.control.Control;
 import org.skep.docker.json.JsonReader;
 import org.skep.docker.json.JsonValue;
 import org.skep.docker.json.NetworkTree;
-import org.skep.http.client.EngineCall;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
+import org.skep.shell.commands.LocalEngine;
 import org.skep.template.Json;
 
 /** Stores configuration networks in this host's Docker Engine, where Docker's client also creates them. */
@@ -106,21 +104,6 @@ public final class EngineConfigNetworks implements ConfigNetworks {
         if (!usesEngine()) {
             throw SkepException.state("NO_ENGINE", "a configuration network requires the Docker runtime", "");
         }
-        try {
-            EngineCall.Response response = new EngineCall(EngineAddress.of(config), timeout)
-                    .send(method, target, body.getBytes(StandardCharsets.UTF_8));
-            if (!response.isSuccess()) {
-                String reason = JsonReader.read(response.body())
-                        .get("message")
-                        .map(JsonValue::text)
-                        .orElse("");
-                throw SkepException.external(
-                        "NETWORK_REFUSED", "the Docker Engine reports: " + reason.replace('\n', ' '), "", null);
-            }
-            return response.body();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw SkepException.state(ErrorCodes.INTERRUPTED, "interrupted while waiting for the Docker Engine", "");
-        }
+        return new LocalEngine(config, "NETWORK_REFUSED").send(method, target, body, timeout);
     }
 }

@@ -4,6 +4,8 @@ import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.IfNotExistsOption;
@@ -80,6 +82,9 @@ public final class VolumeCreate implements ShellCommand, Validatable {
     @Mixin
     private IfNotExistsOption ifNotExists = new IfNotExistsOption();
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile WorkerVolumes workerVolumes;
+
     private final Control control;
     private CommandSpec command;
 
@@ -110,23 +115,34 @@ public final class VolumeCreate implements ShellCommand, Validatable {
     @Override
     public Outcome run(Session session) {
         String volumeName = name.isEmpty() ? legacyName : name;
+        VolumeSpec requested = VolumeSpec.newBuilder()
+                .setAnnotations(options.annotations(volumeName))
+                .setDriver(options.driver(driver))
+                .setRelocate(relocate)
+                .build();
+        Optional<WorkerVolumes> worker = WorkerVolumes.ifWorker(workerVolumes);
+        // Only the managers store a relocation policy.
+        if (worker.isPresent() && relocate == RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED) {
+            return report(worker.get().create(requested, session), session);
+        }
         Optional<Volume> existing = ifNotExists.existing(
                 () -> new ObjectLookup<Volume>(control.volumes()::get, Names::of).find(volumeName));
         if (existing.isPresent()) {
-            VolumeSpec spec = existing.get().getSpec();
-            options.differences(spec.getAnnotations(), spec.getDriver(), driver)
-                    .addIf(
-                            "--relocate",
-                            relocate != RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED && relocate != spec.getRelocate())
-                    .warn(session, "volume " + volumeName, "see \"volume inspect " + volumeName + "\"");
-            return Outcome.text(volumeName);
+            return report(existing.get(), session);
         }
-        Volume volume = control.leader()
-                .call(leader -> leader.createVolume(VolumeSpec.newBuilder()
-                        .setAnnotations(options.annotations(volumeName))
-                        .setDriver(options.driver(driver))
-                        .setRelocate(relocate)
-                        .build()));
-        return Outcome.text(volume.getSpec().getAnnotations().getName());
+        Volume volume = control.leader().call(leader -> leader.createVolume(requested));
+        return Outcome.text(Names.of(volume));
+    }
+
+    /** Prints the name of a volume, and warns if the volume differs from the flags. */
+    private Outcome report(Volume volume, Session session) {
+        VolumeSpec spec = volume.getSpec();
+        String volumeName = Names.of(volume);
+        options.differences(spec.getAnnotations(), spec.getDriver(), driver)
+                .addIf(
+                        "--relocate",
+                        relocate != RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED && relocate != spec.getRelocate())
+                .warn(session, "volume " + volumeName, "see \"volume inspect " + volumeName + "\"");
+        return Outcome.text(volumeName);
     }
 }

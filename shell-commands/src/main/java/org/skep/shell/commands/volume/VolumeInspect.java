@@ -4,6 +4,8 @@ import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
@@ -38,6 +40,9 @@ public final class VolumeInspect implements ShellCommand {
     @Mixin
     private FormatOption format = new FormatOption();
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile WorkerVolumes workerVolumes;
+
     private final Control control;
 
     @Activate
@@ -47,7 +52,8 @@ public final class VolumeInspect implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        return format.print(
-                references, reference -> VolumeTree.of(control.volumes().get(reference)));
+        return format.print(references, reference -> WorkerVolumes.ifWorker(workerVolumes)
+                .map(worker -> worker.inspect(reference))
+                .orElseGet(() -> VolumeTree.of(control.volumes().get(reference))));
     }
 }

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -11,6 +12,8 @@ import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
@@ -58,6 +61,9 @@ public final class VolumeLs implements ShellCommand {
     @Mixin
     private FilterOption filter = new FilterOption(() -> filterKeys(Set.of()));
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile WorkerVolumes workerVolumes;
+
     private final Control control;
 
     @Activate
@@ -67,8 +73,15 @@ public final class VolumeLs implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        Predicate<Volume> matches = filter.toPredicate(filterKeys(filter.has(DANGLING) ? usedVolumeNames() : Set.of()));
-        List<Volume> volumes = control.volumes().list().stream()
+        Optional<WorkerVolumes> worker = WorkerVolumes.ifWorker(workerVolumes);
+        Predicate<Volume> matches = filter.toPredicate(filterKeys(
+                filter.has(DANGLING)
+                        ? worker.map(WorkerVolumes::usedNames).orElseGet(this::usedVolumeNames)
+                        : Set.of()));
+        List<Volume> volumes = worker
+                .map(WorkerVolumes::list)
+                .orElseGet(() -> control.volumes().list())
+                .stream()
                 .filter(matches)
                 .sorted(Comparator.comparing(Names::of, new NaturalOrder()))
                 .toList();
@@ -79,7 +92,7 @@ public final class VolumeLs implements ShellCommand {
                 "LABELS",
                 "Labels",
                 volume -> LabelColumns.print(volume.getSpec().getAnnotations().getLabelsMap()));
-        Column<Volume> scope = Column.hidden("SCOPE", "Scope", volume -> "global");
+        Column<Volume> scope = Column.hidden("SCOPE", "Scope", volume -> worker.isPresent() ? "local" : "global");
         Column<Volume> labelLookup = LabelColumns.lookupColumn(
                 volume -> volume.getSpec().getAnnotations().getLabelsMap());
         Column<Volume> nodes = Column.of("NODES", "Nodes", VolumeLs::nodes);
