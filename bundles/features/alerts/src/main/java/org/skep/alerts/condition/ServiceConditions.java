@@ -66,7 +66,7 @@ final class ServiceConditions {
         }
         boolean crashLooping = !service.definition().job() && tasks.stream().anyMatch(this::isCrashLooping);
         if (crashLooping) {
-            String summary = "Tasks of service " + service.name() + " fail soon after they start: "
+            String summary = "Tasks of service " + service.name() + " fail repeatedly: "
                     + FailureText.describe(lastError(tasks), "service explain " + service.name());
             conditions.addUnless(paused, condition("crash-loop", service, Severity.CRITICAL, summary, DELAY));
         }

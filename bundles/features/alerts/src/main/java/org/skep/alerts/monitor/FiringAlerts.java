@@ -27,7 +27,10 @@ public final class FiringAlerts implements StatusSource {
     }
 
     static Optional<String> describe(List<AlertStatus> alerts) {
-        long firing = alerts.stream().filter(status -> status.alert().firing()).count();
+        long firing = alerts.stream()
+                .filter(status ->
+                        status.alert().firing() && status.alert().clearedAt().isEmpty())
+                .count();
         return firing == 0
                 ? Optional.empty()
                 : Optional.of(firing == 1 ? "1 alert is firing" : firing + " alerts are firing");

@@ -232,6 +232,19 @@ class CommandsTest {
     }
 
     @Test
+    void resolvingAlertIsNoProblem() throws Exception {
+        Condition down = new Condition("node-down", "n1", Optional.empty(), Severity.CRITICAL, "Down", Duration.ZERO);
+        Alert alert =
+                new Alert("swarm", down, Instant.EPOCH, Instant.EPOCH, true, Optional.of(Instant.EPOCH), List.of());
+        swarm.swarm().update(tx -> tx.put(Alert.TYPE, alert.name(), alert));
+
+        DashboardSection.Content content = new AlertSection(swarm.swarm()).content(DashboardSection.Page.OVERVIEW, "");
+
+        assertThat(content.rows().get(0).cells().get(1).text()).isEqualTo("Resolving");
+        assertThat(content.problem()).isEmpty();
+    }
+
+    @Test
     void rejectsInvalidSilences() throws Exception {
         assertThat(errorCodes(run(new AlertSilence(swarm.swarm()), "node-down", "a/\nb")))
                 .containsExactly("INVALID_ARGUMENT", "INVALID_ARGUMENT");
