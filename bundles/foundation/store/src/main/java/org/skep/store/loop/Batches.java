@@ -52,6 +52,10 @@ public final class Batches {
             if (stages.size() >= MAX_IN_FLIGHT) {
                 await(stages.get(stages.size() - MAX_IN_FLIGHT).toCompletableFuture());
             }
+            // A loop that was closed while it planned the items must not write them during a later leadership.
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
             List<T> batch = items.subList(from, end);
             stages.add(store.updateAsync(tx -> {
                 batch.forEach(item -> action.accept(tx, item));

@@ -1,6 +1,7 @@
 package org.skep.store.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.api.testing.Eventually.eventually;
 
 import java.lang.ref.WeakReference;
@@ -15,6 +16,7 @@ import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.store.Change;
 import org.skep.store.Kind;
+import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
@@ -179,5 +181,21 @@ class StoreLoopTest {
                 throw failure;
             }
         }
+    }
+
+    /** The loop of an earlier leadership may finish its plan when this manager is the leader again. */
+    @Test
+    void closedLoopWritesNoBatch() {
+        List<Node> plan = List.of(Node.newBuilder().setId("stale").build());
+
+        Thread.currentThread().interrupt();
+        try {
+            assertThatThrownBy(() -> Batches.update(store, plan, Transaction::create))
+                    .isInstanceOf(InterruptedException.class);
+        } finally {
+            Thread.interrupted();
+        }
+
+        assertThat(store.view().nodes().all()).isEmpty();
     }
 }
