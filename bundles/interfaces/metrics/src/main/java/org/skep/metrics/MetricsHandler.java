@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -12,6 +13,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.StackScope;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
+import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Principal;
 import org.skep.http.Exchange;
 import org.skep.http.HttpHandler;
@@ -27,6 +29,7 @@ public final class MetricsHandler implements HttpHandler {
 
     private final NodeConfig config;
     private final Control control;
+    private final Supplier<String> nodeId;
     private final ApiLatencyMetrics latencies;
     private final PluginMetrics plugins;
     private final Clock clock;
@@ -35,15 +38,22 @@ public final class MetricsHandler implements HttpHandler {
     public MetricsHandler(
             @Reference NodeConfig config,
             @Reference Control control,
+            @Reference SwarmLifecycle swarm,
             @Reference ApiLatencyMetrics latencies,
             @Reference PluginMetrics plugins) {
-        this(config, control, latencies, plugins, Clock.systemUTC());
+        this(config, control, () -> swarm.membership().nodeId(), latencies, plugins, Clock.systemUTC());
     }
 
     MetricsHandler(
-            NodeConfig config, Control control, ApiLatencyMetrics latencies, PluginMetrics plugins, Clock clock) {
+            NodeConfig config,
+            Control control,
+            Supplier<String> nodeId,
+            ApiLatencyMetrics latencies,
+            PluginMetrics plugins,
+            Clock clock) {
         this.config = config;
         this.control = control.withDefault(Principal.DAEMON);
+        this.nodeId = nodeId;
         this.latencies = latencies;
         this.plugins = plugins;
         this.clock = clock;
@@ -74,7 +84,7 @@ public final class MetricsHandler implements HttpHandler {
     private void writeClusterMetrics(OpenMetricsWriter writer) {
         try {
             Managers raftStatus = control.clusters().managers();
-            RaftMetrics.of(raftStatus, config.stateDir().resolve("raft")).writeTo(writer);
+            RaftMetrics.of(raftStatus, config.stateDir().resolve("raft")).writeTo(writer, nodeId.get());
             if (raftStatus.hasCapacity()) {
                 new CapacityMetrics(raftStatus.getCapacity()).writeTo(writer);
             }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.skep.protocol.control.Manager;
 import org.skep.protocol.control.Managers;
 
-/** Raft metrics as seen by this manager. */
+/** Raft metrics. The status comes from the leader, if there is one. */
 record RaftMetrics(Managers status, OptionalLong logBytes) {
 
     /** @param logDirectory the directory that holds this manager's Raft log */
@@ -29,9 +29,9 @@ record RaftMetrics(Managers status, OptionalLong logBytes) {
         }
     }
 
-    void writeTo(OpenMetricsWriter writer) {
+    void writeTo(OpenMetricsWriter writer, String nodeId) {
         writer.gauge("skep_raft_leader", "1 if this manager is the Raft leader, otherwise 0.")
-                .value(status.getLeader().equals(status.getAnsweredBy()) ? 1 : 0);
+                .value(status.getLeader().equals(nodeId) ? 1 : 0);
         writer.gauge("skep_raft_term", "Current Raft term. It increases with each election.")
                 .value(status.getTerm());
         writer.gauge("skep_raft_commit_index", "Index of the last Raft log entry that a quorum of managers has stored.")

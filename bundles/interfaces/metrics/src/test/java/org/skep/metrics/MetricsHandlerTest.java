@@ -78,7 +78,7 @@ class MetricsHandlerTest {
 
     private static Control manager(String leader) {
         Managers managers = Managers.newBuilder()
-                .setAnsweredBy("n1")
+                .setAnsweredBy(leader.isEmpty() ? "n1" : leader)
                 .setLeader(leader)
                 .setTerm(7)
                 .setCommitIndex(1234)
@@ -135,7 +135,8 @@ class MetricsHandlerTest {
     private String render(Control control) {
         NodeConfig config = new NodeConfig(
                 "0.1.0", state, "alpha", null, null, Optional.empty(), Map.of(), NodeConfig.LogLevel.INFO);
-        return new MetricsHandler(config, control, latencies, new PluginMetrics(), Clock.fixed(NOW, ZoneOffset.UTC))
+        return new MetricsHandler(
+                        config, control, () -> "n1", latencies, new PluginMetrics(), Clock.fixed(NOW, ZoneOffset.UTC))
                 .render();
     }
 
@@ -155,6 +156,11 @@ class MetricsHandlerTest {
         try (InputStream expected = getClass().getResourceAsStream("metrics.txt")) {
             assertThat(render(manager("n1"))).isEqualTo(new String(expected.readAllBytes(), StandardCharsets.UTF_8));
         }
+    }
+
+    @Test
+    void followerDoesNotReportItselfAsLeader() {
+        assertThat(render(manager("n2"))).contains("\nskep_raft_leader 0\n");
     }
 
     @Test
