@@ -37,11 +37,11 @@ export function listReasons({ places, reason }) {
   const slotsByReason = new Map();
   for (const { name, stuck, why } of places) {
     const text = why[0] ?? '';
-    slotsByReason.set(text, { names: [...(slotsByReason.get(text)?.names ?? []), name], stuck: stuck || slotsByReason.get(text)?.stuck });
+    slotsByReason.set(text, { why, names: [...(slotsByReason.get(text)?.names ?? []), name], stuck: stuck || slotsByReason.get(text)?.stuck });
   }
   const lines = [...slotsByReason]
     .sort(([, a], [, b]) => (b.stuck ? 1 : 0) - (a.stuck ? 1 : 0))
-    .map(([text, { names }]) => `${names.length > 2 ? `${names[0]} and ${names.length - 1} others` : names.join(' and ')}: ${text}`);
+    .map(([, { names, why }]) => `${names.length > 2 ? `${names[0]} and ${names.length - 1} others` : names.join(' and ')}: ${why.join('; ')}`);
   // Strip the leading task count, which is already displayed.
   return lines.length ? lines : [reason.replace(/^\d+ of \d+ tasks[^;]*(; )?/, '')].filter(Boolean);
 }

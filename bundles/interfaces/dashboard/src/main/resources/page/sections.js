@@ -75,6 +75,13 @@ export function sectionBody({ title, path, columns, rows, omittedRows, charts, e
   ];
 }
 
+/** Shows the name, the state and the actions of a row outside its table. */
+export const inlineRow = ({ columns, path }, { cells, actions }) =>
+  h('div', { class: 'buttons inline-row' },
+    h(path ? 'a' : 'span', { href: path ? `/${path}` : undefined }, `${columns[0]} ${cells[0].text}`),
+    cells.filter(({ state }) => state !== 'none').map(cell),
+    actions.map(actionButton));
+
 const actionButton = ({ label, command }) => commandButton(label, { title: label, args: () => command, query: wanted });
 
 function cell({ text, state, link, trend }) {

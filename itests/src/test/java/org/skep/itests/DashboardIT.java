@@ -87,6 +87,27 @@ class DashboardIT {
     }
 
     @Test
+    void overviewShowsAFailedUpdateOnceWithTheRunningTaskAndItsAddress() {
+        int port = FreePort.next();
+        node.skep("service create --name site --update-monitor 1s --publish " + port + ":80 x sleep 1000")
+                .expectSuccess();
+        try {
+            node.skep(
+                            "service update --update-order start-first --health-cmd false --health-interval 1s --health-retries 1 site")
+                    .expect(1);
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(node.skep("overview").out()).containsPattern("site +1/1 +stuck"));
+
+            navigate("/");
+            browser.awaitText("Alert update-paused/site");
+            assertThat(browser.text()).containsOnlyOnce("update-paused/site");
+            browser.awaitElement("a[href$=\":" + port + "/\"]");
+        } finally {
+            node.skep("service rm site").expectSuccess();
+        }
+    }
+
+    @Test
     void backupsPageShowsWhatWouldBeLost() {
         navigate("/pages/backups");
         browser.awaitText("state, images and plug-ins", "Everything", "swarm backup --target");

@@ -2,7 +2,8 @@ import { h } from '../dom.js';
 import { describeCapacity, describeProgress, describeQuorum, findProblems, listReasons } from '../health.js';
 import { activeTasks, nodeLink, nodeState, progressBar, relativeTime, serviceLink, statusBadge, statusIcon, taskGrid, withRelativeTimes } from '../components.js';
 import { formatBytes, pluralize } from '../format.js';
-import { sectionList, sectionsOf } from '../sections.js';
+import { inlineRow, sectionList, sectionsOf } from '../sections.js';
+import { serviceTable } from './services.js';
 
 const MAX_ITEMS = 8;
 
@@ -16,7 +17,8 @@ export function overview(live) {
   const [hasQuorum, managerSummary] = describeQuorum(swarm);
   const converging = services.filter(service => service.phase === 'moving');
   const unassigned = activeTasks(tasks).filter(task => !task.node);
-  const sections = sectionsOf('overview');
+  const allSections = sectionsOf('overview');
+  const sections = allSections?.map(section => withoutRowsOf(problems.slice(0, MAX_ITEMS), section));
   const headline = hasQuorum ? findHeadline(problems, sections) : ['bad', swarm.quorumLost ? 'Quorum lost' : 'No leader'];
   return [
     h('div', { class: `summary ${headline[0]}` },
@@ -26,17 +28,21 @@ export function overview(live) {
       h('p', { class: 'muted totals' },
         `${countRunning(tasks)} of ${pluralize(services.length, 'service')} on ${pluralize(nodes.length, 'node')}`),
       swarm.capacity && h('p', { class: 'muted capacity' }, describeCapacity(swarm.capacity))),
-    sectionList(sections),
     problems.length > 0 && h('section', { key: 'problems', 'aria-labelledby': 'problems' },
       h('h2', { id: 'problems' }, 'Problems'),
-      h('ul', { class: 'problems' }, problems.slice(0, MAX_ITEMS).map(problemItem)),
+      h('ul', { class: 'problems' }, problems.slice(0, MAX_ITEMS).map(problem => problemItem(problem, allSections))),
       problems.length > MAX_ITEMS && h('p', { class: 'muted' }, `And ${problems.length - MAX_ITEMS} more: `, h('a', { href: '/services?q=stuck' }, 'show stuck services'))),
+    sectionList(sections),
     converging.length > 0 && h('section', { key: 'moving', 'aria-labelledby': 'moving' },
       h('h2', { id: 'moving' }, 'In progress'),
       h('ul', { class: 'problems' }, converging.slice(0, MAX_ITEMS).map(service =>
         h('li', { key: service.id }, statusIcon('moving'),
           h('div', null, h('p', null, h('strong', null, serviceLink(service)), ` ${describeProgress(service)}`, progressBar(service.done, service.total)),
             listReasons(service).slice(0, 1).map(reason => h('p', { class: 'reason' }, withRelativeTimes(reason)))))))),
+    services.length > 0 && h('section', { key: 'services', 'aria-labelledby': 'services' },
+      h('h2', { id: 'services' }, 'Services'),
+      serviceTable([...services].sort((a, b) => !a.ports.length - !b.ports.length).slice(0, MAX_ITEMS), '', 'Updated'),
+      services.length > MAX_ITEMS && h('p', { class: 'muted more' }, h('a', { href: '/services' }, pluralize(services.length - MAX_ITEMS, 'more service')))),
     h('section', { key: 'nodes', 'aria-labelledby': 'nodes' },
       h('h2', { id: 'nodes' }, 'Nodes'),
       services.length === 0 && h('p', { class: 'none' }, 'There are no services yet. Create a service: ', h('code', null, 'skep service create --name web --publish 80:80 IMAGE')),
@@ -60,12 +66,27 @@ function findHeadline(problems, sections) {
   return sections.some(section => section.error) ? ['idle', 'The status is incomplete'] : ['good', 'The swarm is healthy'];
 }
 
-function problemItem({ key, node, service, summary, details, since }) {
+/** Returns the rows, such as alerts, in which a section reports a failure of the problem's node or service. */
+function rowsOf({ node, service }, section) {
+  const subject = node ? `nodes/${node.name}` : service && `services/${service}`;
+  return section.problem ? section.rows.filter(row => row.cells[0]?.link.join('/') === subject) : [];
+}
+
+/** Each failure appears once: the problem shows these rows. */
+function withoutRowsOf(problems, section) {
+  const moved = problems.flatMap(problem => rowsOf(problem, section));
+  const rows = section.rows.filter(row => !moved.includes(row));
+  return { ...section, rows, problem: moved.length && !rows.length && !section.omittedRows ? '' : section.problem };
+}
+
+function problemItem(problem, sections = []) {
+  const { key, node, service, summary, details, since } = problem;
   return h('li', { key }, statusIcon('bad'),
     h('div', null,
       h('p', null, node && ['Node ', h('strong', null, nodeLink(node)), ' '], service && [h('strong', null, serviceLink({ name: service })), ' '], summary, since > 0 && [' (detected ', relativeTime(since), ')']),
       details.slice(0, 3).map(line => h('p', { class: 'reason' }, withRelativeTimes(line))),
-      details.length > 3 && h('p', { class: 'reason' }, `and ${pluralize(details.length - 3, 'more reason')}`)));
+      details.length > 3 && h('p', { class: 'reason' }, `and ${pluralize(details.length - 3, 'more reason')}`),
+      sections.map(section => rowsOf(problem, section).map(row => inlineRow(section, row)))));
 }
 
 function nodeCard(node) {

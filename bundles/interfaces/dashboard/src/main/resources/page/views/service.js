@@ -3,7 +3,8 @@ import { h } from '../dom.js';
 import { describeProgress, listReasons } from '../health.js';
 import { archivedLogs, logViewer } from '../logs.js';
 import { activeTasks, networkLink, notFound, progressBar, propertyList, relativeTime, serviceState, stackLink, statusBadge, taskTable, withRelativeTimes } from '../components.js';
-import { capitalize, formatPort, pluralize, stripDigest } from '../format.js';
+import { capitalize, pluralize, stripDigest } from '../format.js';
+import { portLinks } from '../ports.js';
 import { revisionList, rollbackButton } from '../revisions.js';
 import { sectionList, sectionsOf } from '../sections.js';
 
@@ -18,11 +19,11 @@ export function serviceDetail({ services, networks }, [name, tab = '']) {
   return [
     h('header', { class: 'title' }, h('h1', null, it.name), statusBadge(...(problem ? ['bad', problem] : serviceState(it))), h('div', { class: 'buttons' }, actionButtons(it))),
     propertyList([
-      ['Tasks', it.canaries && it.tasks.length ? countRevisions(it) : progressBar(it.done, it.total)],
+      ['Tasks', it.canaries && it.tasks.length ? countRevisions(it) : progressBar(it.available, it.total)],
       ['Image', h('span', { class: 'code' }, stripDigest(it.image))],
       ['Revision', h('a', { href: `${basePath}/history` }, String(it.revision))],
       ['Mode', it.mode === 'replicated' ? '' : it.mode],
-      ['Ports', it.ports.map(formatPort).join(', ')],
+      ['Addresses', it.ports.length ? portLinks(it) : ''],
       ['Networks', it.networks.map(id => networks.find(network => network.id === id)).filter(Boolean).map((network, i) => [i ? ', ' : '', networkLink(network)])],
       ['Stack', it.stack && stackLink(it.stack)],
       ['Updated', relativeTime(it.updated)],
@@ -93,11 +94,13 @@ function tasksTab(it) {
   const showAll = new URLSearchParams(location.search).has('all');
   const now = activeTasks(it.tasks);
   const finished = it.tasks.length - now.length;
+  const shown = showAll ? it.tasks : now;
+  const without = shown.every(task => task.image === it.image) ? ['Image'] : [];
   const consoleColumn = ['', task => task.state === 'running' && h('a', { href: `/tasks/${task.id}/console` }, 'Console'), 'last'];
   return [
     sectionList(sectionsOf('service', it.name)),
     h('h2', { key: 'tasks' }, 'Tasks'),
-    taskTable(`Tasks of ${it.name}`, showAll ? it.tasks : now, 'No running tasks.', { more: hasRole('operator') ? [consoleColumn] : [] }),
+    taskTable(`Tasks of ${it.name}`, shown, 'No running tasks.', { without, more: hasRole('operator') ? [consoleColumn] : [] }),
     finished > 0 && h('p', { class: 'more' }, h('a', { href: showAll ? '?' : '?all' }, showAll ? 'Hide finished tasks' : `Show ${pluralize(finished, 'finished task')}`)),
   ];
 }

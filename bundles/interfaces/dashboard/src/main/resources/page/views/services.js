@@ -1,13 +1,13 @@
 import { h } from '../dom.js';
 import { filterInput, imageLabel, matchesFilter, progressBar, relativeTime, serviceLink, serviceState, stackLink, statusBadge, table } from '../components.js';
-import { formatPort } from '../format.js';
+import { portLinks } from '../ports.js';
 
 const columns = [
   ['Service', serviceLink],
   ['State', service => statusBadge(...serviceState(service))],
-  ['Tasks', service => progressBar(service.done, service.total)],
+  ['Tasks', service => progressBar(service.available, service.total)],
   ['Image', service => imageLabel(service.image), 'wide'],
-  ['Ports', service => h('span', { class: 'code' }, service.ports.map(formatPort).join(', ')), 'wide'],
+  ['Addresses', portLinks, 'wide'],
   ['Stack', service => service.stack && stackLink(service.stack), 'wide'],
   ['Updated', service => relativeTime(service.updated), 'wide'],
 ];

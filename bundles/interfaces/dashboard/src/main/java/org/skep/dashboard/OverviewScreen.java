@@ -134,7 +134,7 @@ record OverviewScreen(
                         .sorted(Comparator.comparing(service -> phases.indexOf(service.text("phase"))))
                         .map(service -> List.of(
                                 service.text("name"),
-                                service.text("done") + "/" + service.text("total"),
+                                service.text("available") + "/" + service.text("total"),
                                 switch (service.text("phase")) {
                                     case "moving" -> "converging";
                                     case "converged" -> "ready";

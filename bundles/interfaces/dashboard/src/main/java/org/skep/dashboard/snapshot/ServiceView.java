@@ -23,7 +23,8 @@ final class ServiceView {
 
     private ServiceView() {}
 
-    static Map<String, Object> of(ServiceState status, boolean includeSlots) {
+    /** @param running the number of running tasks of all revisions */
+    static Map<String, Object> of(ServiceState status, long running, boolean includeSlots) {
         Service service = status.service();
         ServiceSpec spec = service.getSpec();
         return Map.ofEntries(
@@ -34,6 +35,7 @@ final class ServiceView {
                 entry("job", status.job()),
                 entry("replicas", spec.getReplicated().getReplicas()),
                 entry("done", status.done()),
+                entry("available", status.job() ? status.done() : Math.max(running, status.done())),
                 entry("total", status.total()),
                 entry("phase", phase(status.phase())),
                 entry("reason", status.reason()),

@@ -17,6 +17,7 @@ import org.skep.control.LocalTasks;
 import org.skep.control.ManagerSummary;
 import org.skep.control.SwarmLifecycle;
 import org.skep.control.status.ServiceState;
+import org.skep.control.status.ServiceTasks;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
@@ -26,6 +27,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.protocol.control.CapacityUsage;
 import org.skep.protocol.control.Managers;
+import org.skep.protocol.control.TaskCounts;
 
 /** Builds cluster snapshots from the Control API. */
 public final class SnapshotBuilder {
@@ -131,12 +133,20 @@ public final class SnapshotBuilder {
                 && task.getSpecVersion()
                         .equals(withCanaries.get(task.getServiceId()).getSpecVersion());
 
+        Map<String, Long> running = ServiceTasks.count(
+                        services,
+                        id -> tasks.ofService(id).stream()
+                                .filter(task -> !PreStartSteps.isStep(task))
+                                .toList(),
+                        nodesById.values())
+                .stream()
+                .collect(Collectors.toMap(TaskCounts::getServiceId, TaskCounts::getRunning));
         Map<String, Object> serviceViews = new HashMap<>();
         Map<String, Object> taskViews = new HashMap<>();
         for (Service service : services) {
             ServiceState status = ServiceState.of(
                     service, tasks.ofService(service.getId()), id -> Optional.ofNullable(nodesById.get(id)), now);
-            serviceViews.put(service.getId(), ServiceView.of(status, includeTasks));
+            serviceViews.put(service.getId(), ServiceView.of(status, running.get(service.getId()), includeTasks));
             if (includeTasks) {
                 status.slots()
                         .forEach(slot -> taskViews.put(
