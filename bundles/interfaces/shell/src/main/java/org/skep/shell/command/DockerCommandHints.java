@@ -47,7 +47,13 @@ final class DockerCommandHints {
         addHint("the daemon is 'skepd', and 'swarm join' adds its node to a swarm", "swarmd, dockerd");
         addHint("use 'info' to show the swarm, or 'swarm join-token worker' to print the join command", "cluster");
         addHint("use 'ssh -p 8022 USER@HOST' to connect to skepd on another host", "-H, --host, -c, --context");
-        addHint("run this command in your system shell", "alias, bash, cd, export, sh, ssh");
+        addHint(
+                "run this command in your system shell",
+                "alias, bash, cd, export, sh, ssh, apt, curl, git, ip, mkdir, ping, systemctl, vi, vim, wget, yum");
+        addHint(
+                "run this line in your system shell, as in 'COMMAND | skep secret create NAME -'",
+                "cat, openssl, printf");
+        addHint("use 'overview' for the whole swarm, or 'swarm status' for its managers", "status");
     }
 
     private DockerCommandHints() {}

@@ -50,7 +50,8 @@ final class PromptHistory extends DefaultHistory {
     public void add(Instant time, String line) {
         super.add(time, line);
         String recorded = line.startsWith(" ") ? "" : recorder.apply(line);
-        if (!recorded.isEmpty()) {
+        // A line without a known command has nothing to recall.
+        if (!recorded.isEmpty() && !recorded.startsWith(Secrecy.STARS + " #")) {
             stored.add(time, recorded);
         }
     }

@@ -17,7 +17,7 @@ import picocli.CommandLine.ParseResult;
 record RecordedCommand(CommandModel model, ParseResult parsed) {
 
     /** A name, a path, an address, a schedule or an image. */
-    private static final Pattern PLAIN_PARAMETER = Pattern.compile("@?[\\w .,:/*+\\[\\]-]*(@sha256:\\w+)?");
+    private static final Pattern PLAIN_PARAMETER = Pattern.compile("(@|~/)?[\\w .,:/*+\\[\\]-]*(@sha256:\\w+)?");
 
     String text() {
         // With --help, the parser ignores errors, so a value may belong to another argument.

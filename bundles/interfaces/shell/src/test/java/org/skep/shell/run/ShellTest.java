@@ -518,6 +518,7 @@ class ShellTest {
                 "service create --secret a --name a img => service create --secret *** --name a ***",
                 "size hunter2 => size ***",
                 "size - => size -",
+                "node promote ~/a => node promote ~/a",
                 "task exec PW=hunter2 sh => task exec *** sh",
                 "node promote a PW=hunter2 db://u:hunter2@h SWMTKN-1-a => node promote a *** *** ***",
                 "echo hun;ter2 | size - => echo ***; *** | size *** # COMMAND_UNKNOWN",

@@ -81,6 +81,7 @@ class SshPromptTest extends SshServerSetup {
         assertThat(typeAtPrompt("cho hunter2 | wc -c\r\u0010\u0001e\r"))
                 .contains("unknown command")
                 .containsPattern("\\D8\r");
+        assertThat(typeAtPrompt("status\r")).contains("use 'overview'");
         assertThat(state.resolve("history/local")).hasContent("*** | wc *** # COMMAND_UNKNOWN\necho *** | wc -c");
 
         assertThat(typeAtPrompt("\u0010\r")).contains("the history has omitted").doesNotContain("hunter2");
