@@ -78,6 +78,7 @@ class PromptIT {
         try (TmuxTerminal terminal = logIn(100)) {
             terminal.awaitScreen("swarm>");
             terminal.run("service ps storefrnt", "did you mean 'storefront'");
+            terminal.run("service scale storfront=2", "storfront \\(did you mean 'storefront'");
 
             terminal.type("node \t");
             terminal.awaitScreen("promote +\\(Promote one or more nodes");

@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.api.command.Outcome;
-import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Suggestions;
 import org.skep.shell.session.ShellSession;
 import picocli.CommandLine.Model.ArgSpec;
@@ -16,25 +14,9 @@ record NameSuggestions(List<ArgSpec> arguments) {
 
     private static final int MAX_NAME_LENGTH = 128;
 
-    Outcome run(ShellCommand command, ShellSession session) throws InterruptedException {
+    SkepException addTo(SkepException error, ShellSession session) {
         // Scripts match the text of errors.
-        if (!session.typed() && session.screen().isEmpty()) {
-            return command.run(session);
-        }
-        try {
-            Outcome outcome = command.run(session);
-            return outcome instanceof Outcome.Several several
-                    ? new Outcome.Several(
-                            several.outcomes(),
-                            several.failures().stream().map(this::addSuggestion).toList())
-                    : outcome;
-        } catch (SkepException e) {
-            throw addSuggestion(e);
-        }
-    }
-
-    private SkepException addSuggestion(SkepException error) {
-        if (!error.code().equals(ErrorCodes.NOT_FOUND)) {
+        if (!session.typed() && session.screen().isEmpty() || !error.code().equals(ErrorCodes.NOT_FOUND)) {
             return error;
         }
         List<String> words = List.of(error.getMessage().split("[\\s'\":]+"));
@@ -42,6 +24,7 @@ record NameSuggestions(List<ArgSpec> arguments) {
                 .distinct()
                 .filter(argument -> argument.completionCandidates() != null)
                 .flatMap(argument -> argument.originalStringValues().stream()
+                        .map(value -> value.split("=", 2)[0])
                         .filter(value -> value.length() <= MAX_NAME_LENGTH && words.contains(value))
                         .flatMap(value -> nearest(value, argument).stream()))
                 .findFirst()

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.SkepException;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScope;
@@ -28,6 +29,7 @@ import org.skep.shell.command.CommandEntry;
 import org.skep.shell.command.CommandIndex;
 import org.skep.shell.command.CommandModel;
 import org.skep.shell.command.CommandProvider;
+import org.skep.shell.feature.ErrorHints;
 import org.skep.shell.line.Pipeline;
 import org.skep.shell.line.ShellLine;
 import org.skep.shell.line.ShellWord;
@@ -58,6 +60,9 @@ public final class Shell implements Interpreter {
     private final OutcomeRenderer renderer;
 
     private volatile CachedIndex cachedIndex = new CachedIndex(List.of(), new CommandIndex(builtins));
+
+    @Reference(policy = ReferencePolicy.DYNAMIC)
+    private volatile List<ErrorHints> errorHints = List.of();
 
     @Activate
     public Shell(
@@ -189,8 +194,8 @@ public final class Shell implements Interpreter {
 
     private int execute(PreparedStage stage, ShellSession session) throws InterruptedException {
         if (stage.command() instanceof ShellCommand shellCommand) {
-            return BundleCall.run(
-                    shellCommand, running -> renderer.render(stage.suggestions().run(running, session), session));
+            HintedCommand hinted = new HintedCommand(stage.suggestions(), errorHints, session);
+            return BundleCall.run(shellCommand, running -> renderer.render(hinted.run(running), session));
         }
         return ((Builtin) stage.command()).run(session, this);
     }
