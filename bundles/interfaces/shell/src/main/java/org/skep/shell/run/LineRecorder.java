@@ -54,7 +54,7 @@ record LineRecorder(CommandIndex index) {
     }
 
     private String parse(List<ShellWord> stage) {
-        List<String> words = EchoBuiltin.markText(stage);
+        List<String> words = EchoBuiltin.markText(SwarmctlCommand.translate(stage, /* atPrompt= */ false));
         Optional<CommandIndex.Match> match = index.match(words);
         if (match.isEmpty()) {
             String group = commandWords(stage.stream()

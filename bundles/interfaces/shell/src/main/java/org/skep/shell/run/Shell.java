@@ -206,7 +206,7 @@ public final class Shell implements Interpreter {
         UnreplacedTextCheck unreplaced = new UnreplacedTextCheck(pipeline);
         try {
             for (List<ShellWord> stage : pipeline.stages()) {
-                prepared.add(prepare(stage, index, session, unreplaced));
+                prepared.add(prepare(SwarmctlCommand.translate(stage, session.atPrompt()), index, session, unreplaced));
             }
             unreplaced.warnings().forEach(warning -> session.err().print("Warning: " + warning + "\n"));
             return prepared;
