@@ -62,6 +62,7 @@
     <module>bundles/features/provisioning</module>
     <module>bundles/features/doctor</module>
     <module>bundles/features/reboot</module>
+    <module>bundles/features/sandbox</module>
     <module>plugins-network</module>
     <module>plugins-network/ingress</module>
     <module>plugins-network/lan</module>
@@ -276,6 +277,11 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.reboot</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.sandbox</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

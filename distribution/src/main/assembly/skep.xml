@@ -198,6 +198,7 @@
         <include>org.skep:org.skep.compose.projects</include>
         <include>org.skep:org.skep.provisioning</include>
         <include>org.skep:org.skep.reboot</include>
+        <include>org.skep:org.skep.sandbox</include>
         <include>org.skep:org.skep.doctor</include>
       </includes>
     </dependencySet>

@@ -1,11 +1,13 @@
 package org.skep.client;
 
+import com.sun.security.auth.module.UnixSystem;
 import java.lang.ProcessHandle.Info;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.skep.launcher.StateLocation;
@@ -15,6 +17,7 @@ final class DaemonNotRunningException extends ClientException {
 
     private static final Duration MAX_STARTUP_TIME = Duration.ofSeconds(30);
 
+    private static final String CONNECT = "eval \"$(skep-sandbox env)\"";
     private static final Pattern STATE_DIR_FLAG = Pattern.compile("--state-dir[=\n](.+)");
 
     private final Path stateDir;
@@ -25,12 +28,34 @@ final class DaemonNotRunningException extends ClientException {
     }
 
     private static String hint(Path stateDir) {
+        if (Files.isRegularFile(stateDir.resolveSibling("sandbox"))) {
+            return " (start the node with: skep-sandbox restart " + stateDir.getFileName() + ", or use another node: "
+                    + CONNECT + ")";
+        }
+        if (Files.isRegularFile(sandboxDirectory().resolve("sandbox"))) {
+            return startHint(stateDir) + "; to use the sandbox in " + sandboxDirectory() + ", run: " + CONNECT;
+        }
+        return startHint(stateDir);
+    }
+
+    private static String startHint(Path stateDir) {
         boolean rootHasState = Files.notExists(stateDir)
                 && Files.exists(StateLocation.ROOT_DEFAULT)
                 && !"root".equals(System.getProperty("user.name"));
         return rootHasState
                 ? " (root's state is in " + StateLocation.ROOT_DEFAULT + ": use sudo, or ssh with your own key)"
                 : " (start one with: skepd --state-dir " + stateDir + ")";
+    }
+
+    private static Path sandboxDirectory() {
+        return variable("SKEP_SANDBOX_DIR")
+                .map(Path::of)
+                .orElseGet(
+                        () -> Path.of(variable("TMPDIR").orElse("/tmp"), "skep-sandbox-" + new UnixSystem().getUid()));
+    }
+
+    private static Optional<String> variable(String name) {
+        return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isEmpty());
     }
 
     /** Returns whether this user has just started a daemon, which may not have created its state directory yet. */

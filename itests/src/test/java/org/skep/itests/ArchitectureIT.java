@@ -119,6 +119,7 @@ class ArchitectureIT {
                             "shell",
                             "template")),
             Map.entry("org.skep.provisioning", Set.of("protocol", "api", "control", "shell")),
+            Map.entry("org.skep.sandbox", Set.of("protocol", "api", "store", "shell")),
             Map.entry("org.skep.doctor", Set.of("api", "control", "shell")),
             Map.entry(
                     "org.skep.reboot",

@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +21,11 @@ import org.skep.api.testing.Requires;
 /** Runs {@code ./quickstart}, and the commands of the README and of "Getting started". */
 class QuickStartIT {
 
-    private static final Pattern CODE_BLOCK = Pattern.compile("```(sh|console)\n(.*?)```", Pattern.DOTALL);
+    /** The basic tests also run on a system without curl. */
+    private static final String CURL_FUNCTION = """
+            curl() { local address=${1#http://}; address=${address%/}
+                { printf 'GET / HTTP/1.0\\r\\n\\r\\n' >&3; cat <&3; } 3<>"/dev/tcp/${address/://}"; }
+            """;
 
     private final Sandbox sandbox;
 
@@ -38,11 +41,12 @@ class QuickStartIT {
     @Test
     @Tag("basic")
     void readmeWorksAsWritten() throws IOException {
-        assertThat(follow("README.md"))
+        assertThat(follow(CURL_FUNCTION + ManualCommands.between("README.md", "# Skep", "## License")))
                 .contains(
-                        "converged",
-                        "Node node3 promoted",
-                        "Manager node3 demoted",
+                        "without isolation",
+                        "Hello from hello.",
+                        "Node node2 promoted",
+                        "Manager node2 demoted",
                         "scratch 1.0.0 runs on 3 of 3 nodes");
         sandbox.assertLeftNothing();
     }
@@ -50,7 +54,8 @@ class QuickStartIT {
     @Test
     @Requires(CURL)
     void gettingStartedWorksAsWritten() throws IOException {
-        assertThat(follow("docs/guides/getting-started.md"))
+        assertThat(follow(ManualCommands.between(
+                        ManualCommands.GETTING_STARTED, "# Getting started", ManualCommands.SECOND_PART)))
                 .containsSubsequence(
                         "Hello from hello.",
                         "GET / HTTP/1.1",
@@ -80,6 +85,7 @@ class QuickStartIT {
                             "hello scaled to 4",
                             "skep-sandbox restart",
                             "demoted in the swarm",
+                            "./quickstart --containers",
                             "\nswarm>");
             String curl = "curl -fsS --noproxy '*' ";
             assertThat(sandbox.run(valueOf("SSH", screen) + " node ls --format {{.Status}}")
@@ -139,27 +145,9 @@ class QuickStartIT {
                 .group(1);
     }
 
-    /** Runs all commands of a page in one shell, except the blocks that build Skep. */
-    private String follow(String page) throws IOException {
-        String script = CODE_BLOCK
-                .matcher(Files.readString(Distribution.sources().resolve(page)))
-                .results()
-                .filter(block -> !block.group(2).contains("./mvnw"))
-                .map(block -> block.group(1).equals("sh") ? block.group(2) : commandsOf(block.group(2)))
-                .collect(Collectors.joining("\n"))
-                // A failure before "&&" would not end the script.
-                .replace(" && ", "\n")
-                // Other tests may be using the page's port and subnet.
-                .replace("8088", Integer.toString(FreePort.next()))
-                .replace("127.0.10.2", "$(skep-sandbox ls | awk '$1 == \"node2\" { print $4 }')");
-        return sandbox.run("exec 2>&1\n" + script).expectSuccess();
-    }
-
-    /** The lines at the prompt become the input of the preceding command. */
-    private static String commandsOf(String transcript) {
-        return transcript
-                .replaceAll("(?m)^(?!\\$ |swarm> ).*\n", "")
-                .replaceAll("\n((?:swarm> .*\n)+)", " <<'END'\n$1END\n")
-                .replaceAll("(?m)^(\\$|swarm>) ", "");
+    private String follow(String script) {
+        // Other tests may be using the page's port.
+        return sandbox.run("exec 2>&1\n" + script.replace("8088", Integer.toString(FreePort.next())))
+                .expectSuccess();
     }
 }

@@ -131,6 +131,7 @@ final class Sandbox implements AutoCloseable {
 
     @Override
     public void close() {
-        run("skep-sandbox rm").expectSuccess();
+        // Without a sandbox, the removal would search the machine's engine for containers.
+        run("DOCKER_HOST=none skep-sandbox rm").expectSuccess();
     }
 }

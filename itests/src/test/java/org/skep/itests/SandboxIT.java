@@ -7,6 +7,11 @@ import static org.skep.api.testing.Requirement.HAPROXY;
 import static org.skep.api.testing.Requirement.MOUNTS;
 
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,6 +75,70 @@ class SandboxIT {
     }
 
     @Test
+    @Requires(CURL)
+    void guidesANewUser() throws IOException {
+        sandbox.run("skep-sandbox start --nodes 1").expectSuccess();
+        assertThat(sandbox.run("skep --state-dir /missing node ls").expect(1).err())
+                .contains("skep-sandbox env");
+        assertThat(sandbox.run("skep-sandbox ssh node1 network create -d overlay net")
+                        .expect(1)
+                        .err())
+                .contains("--containers");
+        assertThat(sandbox.onManager(
+                        "echo 'services: {a: {image: alpine, command: sleep 9}}' | skep stack deploy -d -c - app 2>&1"))
+                .contains("ignores the image alpine");
+
+        int port = FreePort.next();
+        try (ServerSocket other = new ServerSocket(port, 0, InetAddress.getLoopbackAddress())) {
+            assertThat(sandbox.run("skep-sandbox ssh node1 source --var PORT=" + port + " examples/hello/hello.skep")
+                            .expect(0)
+                            .err())
+                    .contains("not published at localhost:" + port + ": another program");
+        }
+        String request = "curl -s --noproxy '*' localhost:" + port;
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(sandbox.run(request).out()).startsWith("Hello from"));
+        sandbox.assertListensOnlyOnLoopback();
+
+        sandbox.onManager("skep service rm hello");
+        // Status 7 means that the connection was refused.
+        await().atMost(TIMEOUT).untilAsserted(() -> sandbox.run(request).expect(7));
+    }
+
+    @Test
+    void forwardsDatagramsToTheNodeThatListens() throws IOException {
+        int port = FreePort.next();
+        Files.createFile(sandbox.root().resolve("up-127.0.9.1"));
+        Files.createFile(sandbox.root().resolve("up-127.0.9.2"));
+        Path script = Distribution.unpack().home().resolve("share/sandbox/forward-port");
+        List<String> command = List.of(
+                "perl",
+                script.toString(),
+                "127.0.0.1",
+                port + "/udp",
+                sandbox.root().toString());
+        Process forwarder = new ProcessBuilder(command).start();
+        try (DatagramSocket node = new DatagramSocket(new InetSocketAddress("127.0.9.2", port));
+                DatagramSocket client = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            assertThat(forwarder.inputReader().readLine()).isEqualTo("ready");
+
+            client.send(new DatagramPacket(new byte[] {42}, 1, InetAddress.getLoopbackAddress(), port));
+            node.send(receive(node));
+
+            assertThat(receive(client).getData()).containsExactly(42);
+        } finally {
+            forwarder.destroy();
+        }
+    }
+
+    private static DatagramPacket receive(DatagramSocket socket) throws IOException {
+        DatagramPacket packet = new DatagramPacket(new byte[1], 1);
+        socket.setSoTimeout((int) TIMEOUT.toMillis());
+        socket.receive(packet);
+        return packet;
+    }
+
+    @Test
     void stoppedSandboxKeepsItsAddresses() throws IOException {
         sandbox.run("skep-sandbox start --nodes 1; skep-sandbox kill node1").expectSuccess();
 
@@ -124,6 +193,9 @@ class SandboxIT {
                 "start --nodes 10 | 2 | invalid --nodes '10'",
                 "start --runtime docker --nodes 3 | 2 | only one node",
                 "start --node 3 | 2 | unknown option: node",
+                "start --image node | 2 | --image requires --containers",
+                "start --containers --share /etc | 1 | cannot share '/etc'",
+                "load | 2 | requires the name of an image",
                 "kill | 2 | requires the name of a node",
                 "ls | 1 | run 'skep-sandbox start'"
             })

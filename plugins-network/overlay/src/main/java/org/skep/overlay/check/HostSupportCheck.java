@@ -139,6 +139,10 @@ public final class HostSupportCheck implements HostNetworking {
         return missing.isEmpty() ? missingRequirements : missing;
     }
 
+    boolean isLoopbackOnly() {
+        return loopbackOnly;
+    }
+
     synchronized boolean isDocker() {
         return runtime != null && runtime.name().equals("docker");
     }

@@ -63,7 +63,7 @@ public final class OverlayCheck implements HostCheck {
 
     @Override
     public List<Finding> run() throws InterruptedException {
-        if (!support.isDocker()) {
+        if (!support.isDocker() || support.isLoopbackOnly()) {
             return List.of();
         }
         List<Finding> findings = new ArrayList<>();

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.IfNotExistsOption;
@@ -30,6 +31,7 @@ import org.skep.protocol.TaskSpec;
 import org.skep.shell.commands.ObjectLookup;
 import org.skep.shell.commands.completion.ImageNames;
 import org.skep.shell.commands.completion.StrategyNames;
+import org.skep.shell.commands.feature.DeployListener;
 import org.skep.shell.commands.field.FlagCandidates;
 import org.skep.shell.commands.field.ParsedFlags;
 import org.skep.shell.commands.field.PluginFlags;
@@ -70,6 +72,9 @@ public final class ServiceCreate implements ShellCommand, DynamicFlags, Validata
 
     @Mixin
     private IfNotExistsOption ifNotExists = new IfNotExistsOption();
+
+    @Reference(policy = ReferencePolicy.DYNAMIC)
+    private volatile List<DeployListener> listeners = List.of();
 
     private final Control control;
     private final ServiceOptions serviceOptions;
@@ -137,7 +142,8 @@ public final class ServiceCreate implements ShellCommand, DynamicFlags, Validata
         ServiceSpec spec = draft.resolvesImage()
                 ? new DigestResolver(control.images(), session).pin(draft.build())
                 : draft.build();
-        Service service = control.services().create(spec, Requesters.of(session));
+        Service service = DeployListener.around(
+                listeners, List.of(spec), session, () -> control.services().create(spec, Requesters.of(session)));
         LocalNetworkWarning.warn(service, control, session);
         serviceOptions.warnings(service.getSpec()).forEach(line -> session.err().println("warning: " + line));
         session.err().flush();

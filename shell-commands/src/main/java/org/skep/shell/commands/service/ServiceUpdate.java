@@ -1,10 +1,12 @@
 package org.skep.shell.commands.service;
 
 import java.time.InstantSource;
+import java.util.List;
 import java.util.OptionalLong;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
@@ -22,6 +24,7 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.shell.commands.ConflictRetry;
 import org.skep.shell.commands.completion.ServiceNames;
 import org.skep.shell.commands.completion.StrategyNames;
+import org.skep.shell.commands.feature.DeployListener;
 import org.skep.shell.commands.field.FlagCandidates;
 import org.skep.shell.commands.field.ParsedFlags;
 import org.skep.shell.commands.field.PluginFlags;
@@ -55,6 +58,9 @@ public final class ServiceUpdate implements ShellCommand, DynamicFlags, Validata
 
     @Option(names = "--rollback", description = "Roll back to the previous specification")
     private boolean rollback;
+
+    @Reference(policy = ReferencePolicy.DYNAMIC)
+    private volatile List<DeployListener> listeners = List.of();
 
     private final Control control;
     private final ServiceOptions serviceOptions;
@@ -104,6 +110,9 @@ public final class ServiceUpdate implements ShellCommand, DynamicFlags, Validata
     public Outcome run(Session session) throws InterruptedException {
         ParsedFlags flags = new ParsedFlags(command);
         Service service = ConflictRetry.run(() -> update(flags, session));
+        for (DeployListener listener : listeners) {
+            listener.afterDeploy(List.of(service.getSpec()), session);
+        }
         LocalNetworkWarning.warn(service, control, session);
         serviceOptions.warnings(service.getSpec()).forEach(line -> session.err().println("warning: " + line));
         session.err().flush();

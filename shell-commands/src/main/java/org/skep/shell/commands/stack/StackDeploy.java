@@ -36,6 +36,7 @@ import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.shell.commands.completion.StackNames;
 import org.skep.shell.commands.feature.BuildOverrides;
+import org.skep.shell.commands.feature.DeployListener;
 import org.skep.shell.commands.feature.ImageBuilder;
 import org.skep.shell.commands.service.Requesters;
 import org.skep.shell.commands.service.WaitOptions;
@@ -111,6 +112,9 @@ public final class StackDeploy implements ShellCommand, DynamicFlags, Validatabl
 
     @Reference(policy = ReferencePolicy.DYNAMIC)
     private final List<StackSource> sources = new CopyOnWriteArrayList<>();
+
+    @Reference(policy = ReferencePolicy.DYNAMIC)
+    private volatile List<DeployListener> listeners = List.of();
 
     private final SourceFlags sourceFlags = new SourceFlags();
 
@@ -227,7 +231,8 @@ public final class StackDeploy implements ShellCommand, DynamicFlags, Validatabl
                         .build();
         List<StackChange> changes = dryRun
                 ? control.stacks().dryRun(stack, spec, prune)
-                : control.stacks().deploy(stack, spec, prune, Requesters.of(session), commit);
+                : DeployListener.around(listeners, spec.getServicesList(), session, () -> control.stacks()
+                        .deploy(stack, spec, prune, Requesters.of(session), commit));
         spec.getServicesList().stream()
                 .flatMap(service -> serviceOptions.warnings(service).stream())
                 .forEach(line -> session.err().println("warning: " + line));

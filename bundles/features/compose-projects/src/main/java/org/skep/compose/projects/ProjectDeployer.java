@@ -21,6 +21,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.shell.commands.feature.DeployListener;
 import org.skep.shell.commands.progress.StackConvergence;
 import org.skep.shell.commands.service.Requesters;
 import org.skep.shell.commands.stack.ProjectEngine;
@@ -107,9 +108,16 @@ public record ProjectDeployer(
         return new SingleNodeBinding(control.nodes().get("self").getId());
     }
 
-    List<StackChange> deploy(String name, StackSpec spec, boolean prune) {
-        List<StackChange> changes = control.stacks()
-                .deploy(name, spec.toBuilder().setKeepFailedTasks(true).build(), prune, Requesters.of(session));
+    List<StackChange> deploy(String name, StackSpec spec, boolean prune) throws InterruptedException {
+        List<DeployListener> listeners =
+                features.find(DeployListener.class).stream().toList();
+        List<StackChange> changes =
+                DeployListener.around(listeners, spec.getServicesList(), session, () -> control.stacks()
+                        .deploy(
+                                name,
+                                spec.toBuilder().setKeepFailedTasks(true).build(),
+                                prune,
+                                Requesters.of(session)));
         // Use standard error, because standard output is reserved for the output of a one-off command.
         StackChanges.progressLines(changes).forEach(session.err()::println);
         session.err().flush();

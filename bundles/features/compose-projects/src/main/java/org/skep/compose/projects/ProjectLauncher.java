@@ -68,7 +68,7 @@ public record ProjectLauncher(ProjectDeployer deployer, Options options) {
         return deployer.prepare(project.withServices(services), options.pullPolicy());
     }
 
-    private List<StackChange> deploy(Project prepared) {
+    private List<StackChange> deploy(Project prepared) throws InterruptedException {
         return deployer.deploy(prepared.name(), toStackSpec(prepared), options.removeOrphans());
     }
 

@@ -19,6 +19,7 @@ public enum Requirement {
     DOCKERD("dockerd", "20.10", "--version"),
     DOCKERD_28("dockerd", "28", "--version"),
     RUNNING_ENGINE("a running Docker Engine with the images of .ci/images", Requirement::engineHasImages),
+    SANDBOX_IMAGE("the image of .ci/sandbox-image", () -> succeeds("docker", "image", "inspect", "skep-test-node")),
     OLD_ENGINES("older engines in SKEP_OLD_ENGINES", () -> isSet("SKEP_OLD_ENGINES")),
     PREVIOUS_RELEASE("the previous release in SKEP_PREVIOUS_RELEASE", () -> isSet("SKEP_PREVIOUS_RELEASE")),
 

@@ -34,7 +34,8 @@ final class ProcessTaskValidator {
             throw SkepException.user(
                     "COMMAND_REQUIRED",
                     "the process runtime cannot run image '" + container.image() + "' without a command",
-                    "name a command after the image");
+                    "images require the Docker runtime, as in \"skep-sandbox start --containers\";"
+                            + " to run a program of this host, name a command after the image");
         }
         rejectIf(!container.capabilityAdd().isEmpty(), "--cap-add");
         rejectIf(!container.capabilityDrop().isEmpty(), "--cap-drop");

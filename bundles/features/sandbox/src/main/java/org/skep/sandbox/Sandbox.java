@@ -1,0 +1,75 @@
+package org.skep.sandbox;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.skep.protocol.PortConfig;
+
+/**
+ * The sandbox of this node.
+ *
+ * @param exchange the directory through which the nodes and {@code skep-sandbox} exchange files
+ * @param runsProcesses whether tasks are processes of the user
+ */
+public record Sandbox(Path exchange, boolean runsProcesses) {
+
+    static final String START_CONTAINERS = "\"skep-sandbox start --containers\"";
+
+    /** Whether the nodes are containers. */
+    boolean hasContainers() {
+        return Files.exists(exchange.resolve("shares"));
+    }
+
+    /** Whether container nodes have this path of the user's machine. */
+    boolean shares(Path path, boolean writable) {
+        return lines("shares").stream()
+                .map(line -> line.split(" ", 2))
+                .anyMatch(share -> path.normalize().startsWith(share[1]) && (!writable || share[0].equals("rw")));
+    }
+
+    static String shareHint(Path directory) {
+        return "to share a directory with the nodes, start a new sandbox with \"--containers --share " + directory
+                + "\"";
+    }
+
+    /** Whether the sandbox opens the port on localhost. Without container nodes, a task opens a host-mode port itself. */
+    boolean forwards(PortConfig port) {
+        return port.getProtocol() != PortConfig.Protocol.SCTP
+                && (port.getPublishMode() == PortConfig.PublishMode.INGRESS
+                        || hasContainers()
+                                && port.getPublishedPort() > 0
+                                && Set.of("", "0.0.0.0").contains(port.getHostIp()));
+    }
+
+    /** Returns the ports that the sandbox has tried to open. */
+    List<LocalPort> ports() {
+        return lines("ports").stream()
+                .map(line -> line.split("\t", 3))
+                .map(fields -> new LocalPort(fields[0], fields[1], fields[2]))
+                .toList();
+    }
+
+    /** Does not use {@code DurableFile}, whose files only root could read. */
+    void request(List<LocalPort> ports) throws IOException {
+        Path file = Files.write(
+                exchange.resolve(UUID.randomUUID() + ".new"),
+                ports.stream().map(port -> port.port() + "\t" + port.owner()).toList());
+        Files.move(file, exchange.resolve("requested-ports"), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private List<String> lines(String name) {
+        try {
+            return Files.readAllLines(exchange.resolve(name));
+        } catch (NoSuchFileException e) {
+            return List.of();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

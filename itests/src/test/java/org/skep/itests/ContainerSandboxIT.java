@@ -1,0 +1,158 @@
+package org.skep.itests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Requirement.CURL;
+import static org.skep.api.testing.Requirement.POSTGRESQL;
+import static org.skep.api.testing.Requirement.PSYCOPG;
+import static org.skep.api.testing.Requirement.SANDBOX_IMAGE;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.api.testing.Requires;
+import org.skep.itests.cluster.support.SwarmFixture;
+import org.skep.itests.hosts.VirtualHosts;
+
+/** Tests {@code skep-sandbox start --containers} on a host whose ports are free, and that reaches no registry. */
+@LongTest
+@Requires({SANDBOX_IMAGE, POSTGRESQL, PSYCOPG, CURL})
+class ContainerSandboxIT {
+
+    @RegisterExtension
+    static final VirtualHosts hosts = VirtualHosts.of(1).withEngines();
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    private static final String ENGINE_OBJECTS = "docker ps -aq; docker volume ls -q; docker network ls -q";
+    private static final String CURL_COMMAND = "curl --noproxy '*' -fsSk --retry 5 ";
+
+    private final Sandbox sandbox;
+    private String objectsBefore;
+
+    ContainerSandboxIT() throws IOException {
+        sandbox = new Sandbox(Distribution.built());
+    }
+
+    /** The host has no package mirror, so the base image of the sandbox's own build already has the packages. */
+    @BeforeAll
+    static void loadImages() {
+        List<String> copy = new ArrayList<>(List.of("sh", "-c", "docker save skep-test-node | \"$@\"", "sh"));
+        copy.addAll(hosts.get(1).command(List.of("docker", "load")));
+        ProcessRunner.run(copy, new byte[0], Map.of(), TIMEOUT).expectSuccess();
+        HostEngine engine = hosts.get(1).engine();
+        engine.docker("run", "--name", "base", "skep-test-node", "rm", "/etc/apt/sources.list")
+                .expectSuccess();
+        engine.docker("commit", "base", "debian:13-slim").expectSuccess();
+    }
+
+    @BeforeEach
+    void createObjectsOfTheUser() {
+        run("docker create -v /data busybox");
+        objectsBefore = run(ENGINE_OBJECTS);
+    }
+
+    @AfterEach
+    void removalLeavesOnlyTheObjectsOfTheUser() {
+        run("skep-sandbox rm");
+        assertThat(run(ENGINE_OBJECTS)).isEqualTo(objectsBefore);
+        sandbox.assertLeftNothing();
+    }
+
+    @Test
+    void gettingStartedWorksAsWritten() throws IOException {
+        run(
+                "for image in python postgres; do sh itests/src/test/resources/org/skep/itests/cluster/shop-images $image; done");
+        String guide = ManualCommands.between(ManualCommands.GETTING_STARTED, ManualCommands.SECOND_PART, "## Clean up")
+                .replace("--containers\n", "--containers\nskep-sandbox load python:3.13-alpine postgres:17\n");
+
+        assertThat(run(guide)).containsSubsequence("privileged", "published at localhost:443", "Honey: 1 ordered");
+        assertThat(onManager("skep service ps --format '{{.Node}}' shop_db | sort -u")
+                        .lines())
+                .hasSize(2);
+        assertThat(run("ss -Hltun | awk '{ print $5 }'").lines())
+                .isNotEmpty()
+                .allMatch(address -> address.startsWith("127."));
+
+        run("skep-sandbox restart node1 node2 node3");
+        SwarmFixture.awaitValue(
+                "the order has survived", TIMEOUT, () -> Optional.of(run(CURL_COMMAND + "https://shop.localhost/"))
+                        .filter(page -> page.contains("Honey: 1 ordered")));
+        onManager("for n in 1 2 3; do skep node update --availability active node$n; done");
+        assertThat(onManager("skep node reboot --force node3")).contains("rebooted 1 node");
+    }
+
+    @Test
+    void deploysTheFilesOfTheUser() throws IOException {
+        Path project = Files.createDirectory(sandbox.root().resolve("my, \"app\""));
+        Files.writeString(project.resolve("compose.yaml"), """
+                services:
+                  web:
+                    image: web:v1
+                    ports: ["80:80"]
+                    env_file: variables
+                    configs: [text]
+                    secrets: [text]
+                    volumes: [".:/www", "/srv:/srv"]
+                configs: {text: {file: variables}}
+                secrets: {text: {file: variables}}
+                """);
+        Files.writeString(project.resolve("variables"), "VERSION=mine\n");
+        String enter = "cd '" + project + "'\n";
+        run(enter + "skep-sandbox start --containers --nodes 1 --image skep-test-node; skep-sandbox load web:v1");
+
+        assertThat(onManager(enter + "skep stack deploy app"))
+                .containsOnlyOnce("--share")
+                .contains("--share /srv");
+        assertThat(run(CURL_COMMAND + "localhost")).startsWith("web mine");
+        assertThat(project.resolve("index.html")).content().startsWith("web mine");
+        assertThat(onManager("skep task exec app_web.1 cat /text /run/secrets/text"))
+                .isEqualTo("VERSION=mine\n".repeat(2));
+        assertThat(onManager("docker service ls")).contains("app_web");
+        assertThat(onManager(CURL_COMMAND + "\"$(skep ui)\"")).contains("<title>Skep");
+    }
+
+    @Test
+    void tourRunsOnThreeNodes() {
+        assertThat(run("./quickstart --containers"))
+                .containsSubsequence(
+                        "Hello from hello.",
+                        "| stored in a scratch volume",
+                        "skep-sandbox kill",
+                        "Hello from hello.",
+                        "Removed the sandbox");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "flock $TMPDIR/skep-sandbox-* rm -r $TMPDIR/skep-sandbox-*"})
+    void removalCleansUpAfterKilledStart(String afterKill) {
+        run("""
+                skep-sandbox start --containers --nodes 9 &
+                until [ -e $TMPDIR/skep-sandbox-*/node2.conf ]; do kill -0 $!; sleep 0.01; done
+                kill -9 $!
+                """ + afterKill);
+
+        assertThat(run(ENGINE_OBJECTS)).isNotEqualTo(objectsBefore);
+    }
+
+    private String onManager(String script) {
+        return run("eval \"$(skep-sandbox env --docker)\"\n" + script);
+    }
+
+    private String run(String script) {
+        String setup = "exec 2>&1; export DOCKER_CONFIG=" + sandbox.root() + "\n";
+        return hosts.get(1)
+                .run(new byte[0], TIMEOUT, sandbox.command(setup + script))
+                .expectSuccess();
+    }
+}
