@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.testing.Requires;
 import org.skep.itests.cluster.support.SwarmFixture;
+import org.skep.itests.hosts.HostEngine;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests {@code skep-sandbox start --containers} on a host whose ports are free, and that reaches no registry. */
