@@ -3,6 +3,7 @@ package org.skep.shell.commands.service;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -74,7 +75,7 @@ public final class ServiceCreate implements ShellCommand, DynamicFlags, Validata
     private IfNotExistsOption ifNotExists = new IfNotExistsOption();
 
     @Reference(policy = ReferencePolicy.DYNAMIC)
-    private volatile List<DeployListener> listeners = List.of();
+    private final List<DeployListener> listeners = new CopyOnWriteArrayList<>();
 
     private final Control control;
     private final ServiceOptions serviceOptions;

@@ -3,6 +3,7 @@ package org.skep.shell.commands.service;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -60,7 +61,7 @@ public final class ServiceUpdate implements ShellCommand, DynamicFlags, Validata
     private boolean rollback;
 
     @Reference(policy = ReferencePolicy.DYNAMIC)
-    private volatile List<DeployListener> listeners = List.of();
+    private final List<DeployListener> listeners = new CopyOnWriteArrayList<>();
 
     private final Control control;
     private final ServiceOptions serviceOptions;

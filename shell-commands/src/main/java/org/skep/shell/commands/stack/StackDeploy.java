@@ -114,7 +114,7 @@ public final class StackDeploy implements ShellCommand, DynamicFlags, Validatabl
     private final List<StackSource> sources = new CopyOnWriteArrayList<>();
 
     @Reference(policy = ReferencePolicy.DYNAMIC)
-    private volatile List<DeployListener> listeners = List.of();
+    private final List<DeployListener> listeners = new CopyOnWriteArrayList<>();
 
     private final SourceFlags sourceFlags = new SourceFlags();
 

@@ -1,10 +1,10 @@
 package org.skep.shell.commands.volume;
 
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
@@ -40,8 +40,8 @@ public final class VolumeInspect implements ShellCommand {
     @Mixin
     private FormatOption format = new FormatOption();
 
-    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
-    private volatile WorkerVolumes workerVolumes;
+    @Reference(policy = ReferencePolicy.DYNAMIC)
+    private final List<WorkerVolumes> workerVolumes = new CopyOnWriteArrayList<>();
 
     private final Control control;
 

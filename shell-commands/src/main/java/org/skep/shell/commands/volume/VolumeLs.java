@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.Column;
@@ -61,8 +61,8 @@ public final class VolumeLs implements ShellCommand {
     @Mixin
     private FilterOption filter = new FilterOption(() -> filterKeys(Set.of()));
 
-    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
-    private volatile WorkerVolumes workerVolumes;
+    @Reference(policy = ReferencePolicy.DYNAMIC)
+    private final List<WorkerVolumes> workerVolumes = new CopyOnWriteArrayList<>();
 
     private final Control control;
 

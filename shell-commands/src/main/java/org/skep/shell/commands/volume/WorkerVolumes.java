@@ -43,9 +43,9 @@ public final class WorkerVolumes {
         this.engine = new LocalEngine(config, "VOLUME_REFUSED");
     }
 
-    /** @param service null while the service is unavailable */
-    static Optional<WorkerVolumes> ifWorker(WorkerVolumes service) {
-        return Optional.ofNullable(service).filter(WorkerVolumes::applies);
+    /** @param services empty while the service is unavailable */
+    static Optional<WorkerVolumes> ifWorker(List<WorkerVolumes> services) {
+        return services.stream().filter(WorkerVolumes::applies).findFirst();
     }
 
     /** The engine does not separate the volumes of stacks. */
