@@ -46,7 +46,7 @@ class RandomRunTest {
                     "there is no OSGi framework"),
             Map.entry("WriteMigration|LeaveSwarmMode", "there is no engine in swarm mode"),
             Map.entry(
-                    "Login|Logout|ChangeUser|GetJoinToken|GetUnlockKey|RotateRoot|Relabel(Config|Secret)|RemoveConfig|(Create|Remove)Network|CreateVolume|Sampler",
+                    "Login|Logout|ChangeUser|GetJoinToken|GetUnlockKey|RotateRoot|Relabel(Config|Secret)|RemoveConfig|(Create|Remove)Network|CreateVolume|Sampler|PortRequester",
                     "the feature stops no task"),
             Map.entry(
                     "deploy.(labels|endpoint_mode|resources.limits.*|resources.reservations.devices)|x-skep.*timezone",
