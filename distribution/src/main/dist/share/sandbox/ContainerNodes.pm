@@ -16,7 +16,11 @@ sub client { ('docker', '--host', $sandbox{engine}) }
 sub docker { run_quietly(client(), @_) =~ s/\n\z//r }
 sub label { "org.skep.sandbox=$<:$dir" }
 sub name { join '-', 'skep', short_hash($dir, $<), @_ }
-sub find { split ' ', docker($_[0], 'ls', $_[0] eq 'container' ? '--all' : (), qw(--quiet --filter), 'label=' . label()) }
+
+sub find {
+    my ($kind, @options) = @_;
+    return split ' ', docker($kind, 'ls', $kind eq 'container' ? '--all' : (), '--quiet', '--filter=label=' . label(), @options);
+}
 
 sub node_address {
     my (undef, $node) = @_;
@@ -175,6 +179,11 @@ sub open_port {
     my $error = $@;
     $close->();
     die $error;
+}
+
+sub close_ports {
+    my @containers = find('container', '--filter=name=-(tcp|udp)-') or return;
+    docker(qw(rm --force --volumes), @containers);
 }
 
 1;

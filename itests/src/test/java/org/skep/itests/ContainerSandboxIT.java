@@ -37,6 +37,8 @@ class ContainerSandboxIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final String ENGINE_OBJECTS = "docker ps -aq; docker volume ls -q; docker network ls -q";
     private static final String CURL_COMMAND = "curl --noproxy '*' -fsSk --retry 5 ";
+    private static final String START_ONE_NODE =
+            "skep-sandbox start --containers --nodes 1 --image skep-test-node; skep-sandbox load web:v1";
 
     private final Sandbox sandbox;
     private String objectsBefore;
@@ -110,7 +112,7 @@ class ContainerSandboxIT {
                 """);
         Files.writeString(project.resolve("variables"), "VERSION=mine\n");
         String enter = "cd '" + project + "'\n";
-        run(enter + "skep-sandbox start --containers --nodes 1 --image skep-test-node; skep-sandbox load web:v1");
+        run(enter + START_ONE_NODE);
 
         assertThat(onManager(enter + "skep stack deploy app"))
                 .containsOnlyOnce("--share")
@@ -121,6 +123,19 @@ class ContainerSandboxIT {
                 .isEqualTo("VERSION=mine\n".repeat(2));
         assertThat(onManager("docker service ls")).contains("app_web");
         assertThat(onManager(CURL_COMMAND + "\"$(skep ui)\"")).contains("<title>Skep");
+    }
+
+    @Test
+    void restartReplacesThePortsOfAKilledPublisher() {
+        startOneNode();
+        onManager("skep service create -d --name old -p 8080:80 web:v1");
+        run("kill -9 $(pgrep -f '/sandbox/publish-port[s]$')");
+
+        run("skep-sandbox restart node1");
+
+        onManager("skep service rm old; skep service create --update-monitor 1s --name new -p 8080:80 web:v1");
+        assertThat(run("skep-sandbox ports")).containsPattern("localhost:8080/tcp +new +Open");
+        assertThat(run(CURL_COMMAND + "localhost:8080")).startsWith("web v1");
     }
 
     @Test
@@ -144,6 +159,10 @@ class ContainerSandboxIT {
                 """ + afterKill);
 
         assertThat(run(ENGINE_OBJECTS)).isNotEqualTo(objectsBefore);
+    }
+
+    private void startOneNode() {
+        run("cd; " + START_ONE_NODE);
     }
 
     private String onManager(String script) {

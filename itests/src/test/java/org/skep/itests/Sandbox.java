@@ -1,6 +1,7 @@
 package org.skep.itests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -79,6 +80,15 @@ final class Sandbox implements AutoCloseable {
                 .map(ProcessHandle::pid)
                 .filter(pid -> (procFile(pid + "/environ") + procFile(pid + "/cmdline")).contains(temporary + "/"))
                 .toList();
+    }
+
+    /** Ends the sandbox's processes as a reboot of the machine does. */
+    void killProcesses() {
+        await().atMost(TIMEOUT).until(() -> {
+            List<Long> running = processes();
+            running.forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly));
+            return running.isEmpty();
+        });
     }
 
     /** Returns the local addresses of the sandbox's listening TCP sockets and bound UDP sockets, in hexadecimal. */

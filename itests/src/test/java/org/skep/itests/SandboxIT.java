@@ -106,6 +106,19 @@ class SandboxIT {
     }
 
     @Test
+    void restartOpensPortsAfterRebootOfTheMachine() {
+        sandbox.run("skep-sandbox start --nodes 1").expectSuccess();
+        sandbox.killProcesses();
+        assertThat(sandbox.run("skep-sandbox ports").expect(1).err()).contains("skep-sandbox restart node1");
+
+        sandbox.run("skep-sandbox restart node1").expectSuccess();
+
+        int port = FreePort.next();
+        assertThat(sandbox.onManager("skep service create -d --name web -p " + port + ":80 host sleep 1000 2>&1"))
+                .contains("is published at localhost:" + port);
+    }
+
+    @Test
     void forwardsDatagramsToTheNodeThatListens() throws IOException {
         int port = FreePort.next();
         Files.createFile(sandbox.root().resolve("up-127.0.9.1"));
