@@ -171,7 +171,7 @@ sub open_port {
     my (undef, $port) = @_;
     my ($number, $protocol) = split m{/}, $port;
     my $id = docker('create', '--name', name($protocol, $number), '--label', label(), '--network', name(), '--init',
-        "--publish=127.0.0.1:$number:$port", qw(--restart unless-stopped),
+        "--publish=127.0.0.1:$number:$port", qw(--restart on-failure),
         bind_mount("$home/share/sandbox", '/sandbox', 'ro'), bind_mount("$dir/exchange", '/exchange', 'ro'),
         qw(--entrypoint perl), $sandbox{image}, qw(/sandbox/forward-port 0.0.0.0), $port, '/exchange');
     my $close = sub { docker(qw(rm --force --volumes), $id) };

@@ -139,6 +139,21 @@ class ContainerSandboxIT {
     }
 
     @Test
+    void portsStopAndReturnWithTheNodes() {
+        startOneNode();
+        onManager("skep service create -d --name web -p 8080:80 web:v1");
+
+        // An engine sends this signal when it stops. Unlike "docker stop", the signal leaves the restart policy active.
+        run("pkill -f '^perl /sandbox/forward-port'");
+        SwarmFixture.eventually("the port is closed", () -> !run("docker ps -a --filter status=exited --filter name=tcp-8080 -q")
+                .isEmpty());
+        run("skep-sandbox restart node1");
+
+        assertThat(run(CURL_COMMAND + "--retry 30 --retry-delay 1 --retry-all-errors localhost:8080"))
+                .contains("web v1");
+    }
+
+    @Test
     void tourRunsOnThreeNodes() {
         assertThat(run("./quickstart --containers"))
                 .containsSubsequence(
