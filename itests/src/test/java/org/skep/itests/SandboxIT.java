@@ -87,6 +87,7 @@ class SandboxIT {
         assertThat(sandbox.onManager(
                         "echo 'services: {a: {image: alpine, command: sleep 9}}' | skep stack deploy -d -c - app 2>&1"))
                 .contains("ignores the image alpine");
+        assertThat(sandbox.run("skep-sandbox env --docker").expect(1).err()).contains("--containers");
 
         int port = FreePort.next();
         try (ServerSocket other = new ServerSocket(port, 0, InetAddress.getLoopbackAddress())) {
