@@ -22,12 +22,13 @@ sub find {
     return split ' ', docker($kind, 'ls', $kind eq 'container' ? '--all' : (), '--quiet', '--filter=label=' . label(), @options);
 }
 
-sub node_address {
-    my (undef, $node) = @_;
+sub network_address {
+    my ($offset) = @_;
     my $network = inet_aton($sandbox{network} // die "the start of the sandbox did not finish: run 'skep-sandbox rm'\n");
-    return inet_ntoa(pack 'N', unpack('N', $network) + $ADDRESS_OFFSET + substr($node, length 'node'));
+    return inet_ntoa(pack 'N', unpack('N', $network) + $offset);
 }
 
+sub node_address { network_address($ADDRESS_OFFSET + substr($_[1], length 'node')) }
 sub manager_address { node_address(@_) . ':2377' }
 
 # Returns the access mode, rw or ro, of each directory that the nodes have under the same path as this machine.
@@ -106,6 +107,7 @@ END
         '--network', name(), '--network-alias', $node, '--ip', ContainerNodes->node_address($node),
         "--publish=$loopback:@{[ssh_port()]}:8022", "--publish=$loopback:$ui_port:$ui_port",
         "--env=UI_ADDRESS=$loopback:$ui_port", '--env=SKEPD_OPTS',
+        '--env=FORWARDER_ADDRESSES=' . network_address(2) . '-' . network_address($ADDRESS_OFFSET),
         (map { '--mount=source=' . name($node, $_) . ",target=/var/lib/$_,volume-label=" . label() } qw(docker skep)),
         bind_mount($home, '/sandbox/skep', 'ro'), bind_mount("$dir/$node.conf", '/sandbox/skep.conf', 'ro'),
         bind_mount("$dir/$node", '/sandbox/sockets', 'rw'), bind_mount("$dir/exchange", '/sandbox/exchange', 'rw'),

@@ -125,6 +125,21 @@ class ContainerSandboxIT {
         assertThat(onManager(CURL_COMMAND + "\"$(skep ui)\"")).contains("<title>Skep");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--containers --nodes 1 --image skep-test-node", "--runtime docker"})
+    void portsInHostModeRespondOnLocalhost(String options) {
+        run("cd; skep-sandbox start " + options);
+        if (options.contains("--containers")) {
+            run("skep-sandbox load web:v1");
+        }
+
+        onManager("skep service create --update-monitor 1s --no-resolve-image --name web"
+                + " -p mode=host,published=8081,target=80 -p mode=host,host_ip=127.0.0.1,published=8082,target=80 web:v1");
+
+        assertThat(run(CURL_COMMAND + "localhost:8081")).startsWith("web v1");
+        assertThat(run(CURL_COMMAND + "localhost:8082")).startsWith("web v1");
+    }
+
     @Test
     void restartReplacesThePortsOfAKilledPublisher() {
         startOneNode();

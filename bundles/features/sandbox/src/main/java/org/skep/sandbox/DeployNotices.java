@@ -62,10 +62,8 @@ public final class DeployNotices implements DeployListener {
 
     @Override
     public void afterDeploy(List<ServiceSpec> services, Session session) throws InterruptedException {
-        if (sandbox.hasContainers()) {
-            services.forEach(service -> Stream.concat(mountWarnings(service), portWarnings(service))
-                    .forEach(warning -> session.err().println("warning: service " + name(service) + ": " + warning)));
-        }
+        services.forEach(service -> Stream.concat(mountWarnings(service), portWarnings(service))
+                .forEach(warning -> session.err().println("warning: service " + name(service) + ": " + warning)));
         long deadline = System.nanoTime() + PORT_TIMEOUT.toNanos();
         while (!services.stream().allMatch(this::hasPorts)) {
             if (System.nanoTime() - deadline > 0) {
@@ -82,7 +80,8 @@ public final class DeployNotices implements DeployListener {
 
     private Stream<String> mountWarnings(ServiceSpec service) {
         return service.getTask().getContainer().getMountsList().stream()
-                .filter(mount -> mount.getType() == Mount.Type.BIND
+                .filter(mount -> sandbox.hasContainers()
+                        && mount.getType() == Mount.Type.BIND
                         && !NODE_PATH.matcher(mount.getSource()).matches())
                 .filter(mount -> !sandbox.shares(Path.of(mount.getSource()), !mount.getReadonly()))
                 .map(mount -> Path.of(mount.getSource()))
@@ -95,9 +94,10 @@ public final class DeployNotices implements DeployListener {
 
     private Stream<String> portWarnings(ServiceSpec service) {
         return service.getEndpoint().getPortsList().stream()
-                .filter(port -> !sandbox.forwards(port))
-                .map(port -> "port " + port.getTargetPort() + " is published only on its node; for localhost,"
-                        + " publish a fixed TCP or UDP port without an address");
+                .filter(port -> !sandbox.isOnLocalhost(port))
+                .map(port -> "target port " + port.getTargetPort() + " is published only on its node; for localhost,"
+                        + " publish a fixed TCP or UDP port without an address"
+                        + (sandbox.runsProcesses() ? ", in ingress mode" : ""));
     }
 
     private boolean hasPorts(ServiceSpec service) {

@@ -38,13 +38,22 @@ public record Sandbox(Path exchange, boolean runsProcesses) {
                 + "\"";
     }
 
-    /** Whether the sandbox opens the port on localhost. Without container nodes, a task opens a host-mode port itself. */
+    /** Whether the sandbox opens the port on localhost. A process opens its port in host mode itself. */
     boolean forwards(PortConfig port) {
         return port.getProtocol() != PortConfig.Protocol.SCTP
                 && (port.getPublishMode() == PortConfig.PublishMode.INGRESS
-                        || hasContainers()
+                        || !runsProcesses
                                 && port.getPublishedPort() > 0
-                                && Set.of("", "0.0.0.0").contains(port.getHostIp()));
+                                && (port.getHostIp().isEmpty() || hasContainers() && includesLocalhost(port)));
+    }
+
+    /** Whether the port responds on localhost, through the sandbox or through the user's engine. */
+    boolean isOnLocalhost(PortConfig port) {
+        return forwards(port) || !hasContainers() && includesLocalhost(port);
+    }
+
+    private static boolean includesLocalhost(PortConfig port) {
+        return Set.of("0.0.0.0", "127.0.0.1").contains(port.getHostIp());
     }
 
     /** Returns the ports that the sandbox has tried to open. */
