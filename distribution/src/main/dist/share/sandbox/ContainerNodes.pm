@@ -172,6 +172,7 @@ sub load_images {
 sub open_port {
     my (undef, $port) = @_;
     my ($number, $protocol) = split m{/}, $port;
+    die "skepd uses this port on each node\n" if $port =~ m{^(2377|2378|8022|$sandbox{port})/tcp};
     my $id = docker('create', '--name', name($protocol, $number), '--label', label(), '--network', name(), '--init',
         "--publish=127.0.0.1:$number:$port", qw(--restart on-failure),
         bind_mount("$home/share/sandbox", '/sandbox', 'ro'), bind_mount("$dir/exchange", '/exchange', 'ro'),

@@ -141,6 +141,14 @@ class ContainerSandboxIT {
     }
 
     @Test
+    void reportsAPortOfTheDaemonAsClosed() {
+        startOneNode();
+
+        assertThat(onManager("skep service create -d --name web -p 8022:80 web:v1"))
+                .contains("not published at localhost:8022: skepd uses");
+    }
+
+    @Test
     void restartReplacesThePortsOfAKilledPublisher() {
         startOneNode();
         onManager("skep service create -d --name old -p 8080:80 web:v1");
