@@ -149,6 +149,17 @@ class ContainerSandboxIT {
     }
 
     @Test
+    void backupSucceedsOnlyIfTheUserHasTheFile() {
+        startOneNode();
+        String backup = "echo long-enough-passphrase | skep swarm backup --passphrase-file - ";
+        // The test runs as root, so only the group can differ from the daemon's.
+        run("chgrp 4321 $TMPDIR/skep-sandbox-*/exchange");
+
+        assertThat(onManager(backup + "/var/tmp/backup || echo status $?")).contains("only inside the node", "status 1");
+        assertThat(onManager(backup + "~/backup; stat -c %g ~/backup; rm ~/backup")).endsWith("4321\n");
+    }
+
+    @Test
     void restartReplacesThePortsOfAKilledPublisher() {
         startOneNode();
         onManager("skep service create -d --name old -p 8080:80 web:v1");

@@ -30,6 +30,7 @@ import org.skep.shell.command.CommandIndex;
 import org.skep.shell.command.CommandModel;
 import org.skep.shell.command.CommandProvider;
 import org.skep.shell.feature.ErrorHints;
+import org.skep.shell.feature.FileListener;
 import org.skep.shell.line.Pipeline;
 import org.skep.shell.line.ShellLine;
 import org.skep.shell.line.ShellWord;
@@ -63,6 +64,9 @@ public final class Shell implements Interpreter {
 
     @Reference(policy = ReferencePolicy.DYNAMIC)
     private volatile List<ErrorHints> errorHints = List.of();
+
+    @Reference(policy = ReferencePolicy.DYNAMIC)
+    private volatile List<FileListener> fileListeners = List.of();
 
     @Activate
     public Shell(
@@ -195,7 +199,10 @@ public final class Shell implements Interpreter {
     private int execute(PreparedStage stage, ShellSession session) throws InterruptedException {
         if (stage.command() instanceof ShellCommand shellCommand) {
             HintedCommand hinted = new HintedCommand(stage.suggestions(), errorHints, session);
-            return BundleCall.run(shellCommand, running -> renderer.render(hinted.run(running), session));
+            int status = BundleCall.run(shellCommand, running -> renderer.render(hinted.run(running), session));
+            session.takeWrittenFiles()
+                    .forEach(file -> fileListeners.forEach(listener -> listener.afterWrite(file, session)));
+            return status;
         }
         return ((Builtin) stage.command()).run(session, this);
     }

@@ -36,7 +36,7 @@ public record HostFiles(Role role, Optional<String> workingDirectory) {
         }
     }
 
-    void write(String file, byte[] content) {
+    Path write(String file, byte[] content) {
         requireAccess("writing", "use '-' as the file name to write to standard output");
         Path path = resolve(file);
         try {
@@ -44,6 +44,7 @@ public record HostFiles(Role role, Optional<String> workingDirectory) {
                 throw SkepException.user("FILE_EXISTS", path + " already exists", "choose another name, or remove it");
             }
             DurableFile.write(path, content);
+            return path;
         } catch (IOException e) {
             throw SkepException.user("FILE_UNWRITABLE", "cannot write " + path + ": " + IoReasons.of(e), "");
         }

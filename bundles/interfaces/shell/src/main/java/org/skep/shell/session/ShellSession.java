@@ -7,10 +7,14 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
@@ -328,7 +332,7 @@ public final class ShellSession implements Session {
     @Override
     public void write(String file, byte[] content) {
         if (!file.equals("-")) {
-            files().write(file, content);
+            state.writtenFiles.add(files().write(file, content));
             return;
         }
         if (screen.isPresent()) {
@@ -341,6 +345,13 @@ public final class ShellSession implements Session {
         out.flush();
     }
 
+    /** Returns the files that commands have created since the last call. */
+    public List<Path> takeWrittenFiles() {
+        List<Path> files = new ArrayList<>();
+        state.writtenFiles.drainTo(files);
+        return files;
+    }
+
     public HostFiles files() {
         return new HostFiles(role(), environment("SKEP_PWD"));
     }
@@ -351,6 +362,7 @@ public final class ShellSession implements Session {
 
     /** The state that all copies of a session share. */
     private static final class SharedState {
+        private final BlockingQueue<Path> writtenFiles = new LinkedBlockingQueue<>();
         private volatile boolean exitRequested;
         private volatile boolean prompt;
         private int sourceDepth;
