@@ -51,6 +51,7 @@ class SwarmkitIT {
         assertThat(run(worker, volume + "ls --filter dangling=true")).containsPattern("local +files");
         assertThat(run(worker, volume + "inspect files")).contains("Mountpoint", "\"Scope\": \"local\"");
         assertThat(run(worker, volume + "create --label a=b files 2>&1")).contains("--label");
+        assertThat(run(worker, volume + "create 2>&1")).doesNotContain("already exists");
     }
 
     private String swarmctl(String command) {

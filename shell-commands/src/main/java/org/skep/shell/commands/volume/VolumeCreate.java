@@ -124,7 +124,9 @@ public final class VolumeCreate implements ShellCommand, Validatable {
         Optional<WorkerVolumes> worker = WorkerVolumes.ifWorker(workerVolumes);
         // Only the managers store a relocation policy.
         if (worker.isPresent() && relocate == RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED) {
-            return report(worker.get().create(requested, session), session);
+            Volume volume = worker.get().create(requested, session);
+            // A volume without a name is always new, and the engine adds a label.
+            return volumeName.isEmpty() ? Outcome.text(Names.of(volume)) : report(volume, session);
         }
         Optional<Volume> existing = ifNotExists.existing(
                 () -> new ObjectLookup<Volume>(control.volumes()::get, Names::of).find(volumeName));
