@@ -133,8 +133,9 @@ class ContainerSandboxIT {
             run("skep-sandbox load web:v1");
         }
 
-        onManager("skep service create --update-monitor 1s --no-resolve-image --name web"
-                + " -p mode=host,published=8081,target=80 -p mode=host,host_ip=127.0.0.1,published=8082,target=80 web:v1");
+        onManager(
+                "skep service create --update-monitor 1s --no-resolve-image --name web"
+                        + " -p mode=host,published=8081,target=80 -p mode=host,host_ip=127.0.0.1,published=8082,target=80 web:v1");
 
         assertThat(run(CURL_COMMAND + "localhost:8081")).startsWith("web v1");
         assertThat(run(CURL_COMMAND + "localhost:8082")).startsWith("web v1");
@@ -155,8 +156,10 @@ class ContainerSandboxIT {
         // The test runs as root, so only the group can differ from the daemon's.
         run("chgrp 4321 $TMPDIR/skep-sandbox-*/exchange");
 
-        assertThat(onManager(backup + "/var/tmp/backup || echo status $?")).contains("only inside the node", "status 1");
-        assertThat(onManager(backup + "~/backup; stat -c %g ~/backup; rm ~/backup")).endsWith("4321\n");
+        assertThat(onManager(backup + "/var/tmp/backup || echo status $?"))
+                .contains("only inside the node", "status 1");
+        assertThat(onManager(backup + "~/backup; stat -c %g ~/backup; rm ~/backup"))
+                .endsWith("4321\n");
     }
 
     @Test
@@ -179,8 +182,9 @@ class ContainerSandboxIT {
 
         // An engine sends this signal when it stops. Unlike "docker stop", the signal leaves the restart policy active.
         run("pkill -f '^perl /sandbox/forward-port'");
-        SwarmFixture.eventually("the port is closed", () -> !run("docker ps -a --filter status=exited --filter name=tcp-8080 -q")
-                .isEmpty());
+        SwarmFixture.eventually(
+                "the port is closed", () -> !run("docker ps -a --filter status=exited --filter name=tcp-8080 -q")
+                        .isEmpty());
         run("skep-sandbox restart node1");
 
         assertThat(run(CURL_COMMAND + "--retry 30 --retry-delay 1 --retry-all-errors localhost:8080"))
