@@ -145,7 +145,7 @@ class ContainerSandboxIT {
     void reportsAPortOfTheDaemonAsClosed() {
         startOneNode();
 
-        assertThat(onManager("skep service create -d --name web -p 8022:80 web:v1"))
+        assertThat(onManager("skep service create -d --no-resolve-image --name web -p 8022:80 web:v1"))
                 .contains("not published at localhost:8022: skepd uses");
     }
 
@@ -165,12 +165,13 @@ class ContainerSandboxIT {
     @Test
     void restartReplacesThePortsOfAKilledPublisher() {
         startOneNode();
-        onManager("skep service create -d --name old -p 8080:80 web:v1");
+        onManager("skep service create -d --no-resolve-image --name old -p 8080:80 web:v1");
         run("kill -9 $(pgrep -f '/sandbox/publish-port[s]$')");
 
         run("skep-sandbox restart node1");
 
-        onManager("skep service rm old; skep service create --update-monitor 1s --name new -p 8080:80 web:v1");
+        onManager(
+                "skep service rm old; skep service create --update-monitor 1s --no-resolve-image --name new -p 8080:80 web:v1");
         assertThat(run("skep-sandbox ports")).containsPattern("localhost:8080/tcp +new +Open");
         assertThat(run(CURL_COMMAND + "localhost:8080")).startsWith("web v1");
     }
@@ -178,7 +179,7 @@ class ContainerSandboxIT {
     @Test
     void portsStopAndReturnWithTheNodes() {
         startOneNode();
-        onManager("skep service create -d --name web -p 8080:80 web:v1");
+        onManager("skep service create -d --no-resolve-image --name web -p 8080:80 web:v1");
 
         // An engine sends this signal when it stops. Unlike "docker stop", the signal leaves the restart policy active.
         run("pkill -f '^perl /sandbox/forward-port'");
