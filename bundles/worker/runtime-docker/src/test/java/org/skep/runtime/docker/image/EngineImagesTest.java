@@ -37,6 +37,9 @@ class EngineImagesTest {
 
     private static final String IMAGE = "skep-test-built:1";
 
+    /** With the containerd image store, BuildKit asks the registry for the image of a named context first. */
+    private static final String CONTEXT_IMAGE = "127.0.0.1:1/skep-test-context";
+
     @TempDir
     Path context;
 
@@ -63,8 +66,10 @@ class EngineImagesTest {
 
     @AfterEach
     void clean() throws InterruptedException {
-        if (images.find(IMAGE).isPresent()) {
-            client.removeImageCmd(IMAGE).withForce(true).exec();
+        for (String image : List.of(IMAGE, CONTEXT_IMAGE)) {
+            if (images.find(image).isPresent()) {
+                client.removeImageCmd(image).withForce(true).exec();
+            }
         }
         client.deactivate();
     }
@@ -168,7 +173,8 @@ class EngineImagesTest {
     void buildxSupportsBuildKitFeaturesAndRepeatsItsResult(@TempDir Path shared) throws Exception {
         useBuildx();
         Files.writeString(shared.resolve("file"), "shared");
-        contexts = Map.of("shared", shared.toString(), "base", "docker-image://busybox");
+        client.tagImageCmd("busybox", CONTEXT_IMAGE, "latest").exec();
+        contexts = Map.of("shared", shared.toString(), "base", "docker-image://" + CONTEXT_IMAGE);
         String dockerfile = """
                 FROM --platform=$BUILDPLATFORM base
                 ARG TARGETOS
