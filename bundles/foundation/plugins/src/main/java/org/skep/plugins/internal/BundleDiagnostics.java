@@ -121,11 +121,10 @@ public final class BundleDiagnostics {
     private List<String> diagnose(ComponentDescriptionDTO component) {
         Collection<ComponentConfigurationDTO> configurations = components.getComponentConfigurationDTOs(component);
         List<String> lines = new ArrayList<>();
-        if (configurations.isEmpty()) {
-            lines.add(component.name
-                    + (components.isComponentEnabled(component)
-                            ? " is waiting for its configuration"
-                            : " is disabled"));
+        boolean enabled = components.isComponentEnabled(component);
+        // A component that starts disabled is optional: its bundle enables the component if necessary.
+        if (configurations.isEmpty() && (enabled || component.defaultEnabled)) {
+            lines.add(component.name + (enabled ? " is waiting for its configuration" : " is disabled"));
         }
         for (ComponentConfigurationDTO configuration : configurations) {
             String reason = explain(component, configuration);
