@@ -7,6 +7,7 @@ import static org.skep.api.testing.Requirement.RSYNC;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -117,6 +118,50 @@ class VolumesIT {
         assertThat(removal.err()).contains("volume old", "host3", "Skep did not create it");
         assertThat(inVolume(second, "old", "cat /d/f")).isEqualTo("precious");
         assertThat(hasVolume(second, "filled")).isFalse();
+    }
+
+    @Test
+    void taskStaysWithItsBindDirectoryUntilAnotherNodeHasCopy() {
+        Path directory = manager.home().resolve("bound");
+        hosts.all().forEach(host -> host.run("sh", "-c", "mkdir -p $0 && mount -t tmpfs own $0", directory.toString())
+                .expectSuccess());
+        String data = directory.resolve("data").toString();
+        String write = "mkdir $0 && echo rows >$0/f";
+        first.run("sh", "-c", write, data).expectSuccess();
+        swarm.skep(
+                "service create -q --name app --constraint node.role==worker --mount type=bind,bind-create-src,dst=/d,src="
+                        + data + IDLE);
+        assertThat(inTask("app", "cat /d/f")).isEqualTo("rows");
+        try {
+            assertThat(manager.skep("node drain --wait host2").expect(1).err())
+                    .contains("bind mount " + data, "--force");
+            assertThat(inTask("app", "cat /d/f")).isEqualTo("rows");
+
+            second.run("sh", "-c", write, data).expectSuccess();
+            swarm.skep("node drain --wait host2");
+        } finally {
+            swarm.skep("node update --availability active host2");
+        }
+
+        swarm.awaitRunning("app", 1, first);
+        assertThat(inTask("app", "cat /d/f")).isEqualTo("rows");
+    }
+
+    @Test
+    void existingVolumeKeepsTheDeviceThatTheEnginesReport() {
+        String shared = manager.home().resolve("shared").toString();
+        manager.run("sh", "-c", "mkdir $0 && echo rows >$0/f", shared).expectSuccess();
+        List.of(first, second).forEach(host -> host.engine()
+                .docker("volume", "create", "-o", "type=none", "-o", "o=bind", "-o", "device=" + shared, "files")
+                .expectSuccess());
+
+        swarm.skep("service create -q --name app --mount src=files,dst=/d" + IDLE);
+
+        assertThat(inTask("app", "cat /d/f")).isEqualTo("rows");
+        assertThat(swarm.skep("volume inspect --format {{.Options.device}} files")
+                        .strip())
+                .isEqualTo(shared);
+        assertThat(manager.skep("volume move files --to host1").expect(1).err()).contains("does not manage");
     }
 
     @Test

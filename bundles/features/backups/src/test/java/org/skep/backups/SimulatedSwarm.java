@@ -190,7 +190,7 @@ public final class SimulatedSwarm implements AutoCloseable {
     private void startLeader() {
         Orchestrator orchestrator = new Orchestrator(store, loops, agents);
         Allocator allocator = new Allocator(store, loops);
-        Scheduler scheduler = new Scheduler(store, loops);
+        Scheduler scheduler = new Scheduler(store, loops, agents);
         VolumeController data = new VolumeController(store, loops, agents);
         ReleaseReconciler releases = new ReleaseReconciler(store, stacks, loops);
         orchestrator.start();

@@ -2,7 +2,6 @@ package org.skep.reboot;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +14,6 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
-import org.skep.protocol.Service;
-import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
@@ -29,10 +26,11 @@ import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.upgrade.UpgradeOrder;
 import org.skep.store.Consensus;
 import org.skep.store.Quorum;
-import org.skep.store.SpecsInUse;
 import org.skep.store.View;
-import org.skep.store.placement.ImagePreparation;
+import org.skep.store.placement.DrainReplacement;
+import org.skep.store.placement.Replacement;
 import org.skep.store.placement.ReplacementCheck;
+import org.skep.store.placement.Verdict;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeLease;
 import org.skep.store.volume.VolumeUse;
@@ -118,57 +116,31 @@ record NodeReadiness(View view, Consensus.Status raft, Node node, Instant now) {
                 && now.isAfter(Times.instant(task.getMeta().getUpdatedAt()).plus(gracePeriod));
     }
 
-    /** Returns the running tasks of each service that has to run again after the reboot. */
-    private Map<Service, List<Task>> workingTasks() {
-        Map<Service, List<Task>> tasks = new TreeMap<>(Comparator.comparing(Names::of));
-        liveTasks()
-                .filter(task -> task.getDesiredState() == TaskState.RUNNING
-                        && task.getStatus().getState() == TaskState.RUNNING)
-                .forEach(task -> view.services().get(task.getServiceId()).ifPresent(service -> tasks.computeIfAbsent(
-                                service, any -> new ArrayList<>())
-                        .add(task)));
-        return tasks;
+    /** Returns the tasks that have to run again after the reboot. */
+    private Replacement replacement(boolean moveVolumes) {
+        return DrainReplacement.forReboot(
+                view,
+                liveTasks()
+                        .filter(task -> task.getDesiredState() == TaskState.RUNNING
+                                && task.getStatus().getState() == TaskState.RUNNING)
+                        .toList(),
+                moveVolumes);
     }
 
     /** @param lasting whether to ignore the dependencies that are starting */
     Optional<String> startConditions(boolean lasting) {
-        ReplacementCheck check = new ReplacementCheck(view);
-
-        return workingTasks().keySet().stream()
-                .flatMap(service -> (lasting
-                                ? check.startObstacle(service, node.getId(), now)
-                                : check.unmetCondition(service, node.getId(), now))
-                        .map(reason -> cannotRestart(service, reason)).stream())
-                .findFirst();
+        return Optional.of(ReplacementCheck.withoutRequests().evaluate(replacement(false), now))
+                .filter(verdict -> lasting ? verdict.isBlocked() : !verdict.isReady())
+                .map(Verdict::describe);
     }
 
-    /** Has the node pull the images of the tasks that return to it. A broken runtime may need the reboot. */
+    /** Has the node pull the images of the tasks that return to it. */
     Optional<String> images(NodeRequestBroker broker, boolean moveVolumes) throws InterruptedException {
-        for (Map.Entry<Service, List<Task>> entry : workingTasks().entrySet()) {
-            List<Task> tasks = entry.getValue();
-            ServiceSpec spec =
-                    SpecsInUse.revisionOf(tasks.get(0), entry.getKey()).getSpec();
-            boolean returns = tasks.stream().anyMatch(new DrainRules(view)::hasData)
-                    || new ReplacementCheck(view)
-                            .destinations(tasks, spec).stream().allMatch(node::equals);
-            boolean leaves =
-                    moveVolumes && tasks.stream().allMatch(task -> new DrainRules(view).movesData(task, node.getId()));
-            if (returns && !leaves && NodeRules.isHealthy(node)) {
-                try (ImagePreparation image = new ImagePreparation(broker, spec, tasks, now)) {
-                    String error = image.await(view, List.of(node), PULL_TIMEOUT)
-                            .map(ImagePreparation.Result::error)
-                            .orElse("the node has not pulled the image");
-                    if (!error.isEmpty()) {
-                        return Optional.of(cannotRestart(entry.getKey(), error));
-                    }
-                }
-            }
+        try (ReplacementCheck check = new ReplacementCheck(broker)) {
+            return Optional.of(check.await(() -> replacement(moveVolumes), PULL_TIMEOUT))
+                    .filter(Verdict::isAboutPreparation)
+                    .map(Verdict::describe);
         }
-        return Optional.empty();
-    }
-
-    private static String cannotRestart(Service service, String reason) {
-        return "service " + Names.of(service) + " could not start again, because " + reason;
     }
 
     private Stream<Task> liveTasks() {

@@ -78,7 +78,7 @@ record RebootPlanner(View view, Consensus.Status raft, NodeQueries queries) {
         for (Reboot.Step step : plan.steps()) {
             Node node = view.nodes().get(step.nodeId()).orElseThrow();
             lines.add(++number + ". " + step.hostname() + (isManager(node) ? " (manager)" : " (worker)"));
-            List<String> notes = new ArrayList<>(new DrainPlan(view, node, plan.moveVolumes()).run());
+            List<String> notes = new ArrayList<>(new DrainPlan(view, Optional.empty(), node, plan.moveVolumes()).run());
             new NodeReadiness(view, raft, node, Instant.now())
                     .startConditions(/* lasting= */ false)
                     .ifPresent(reason -> notes.add("the reboot cannot begin now: " + reason));

@@ -117,7 +117,7 @@ final class RebootFixture implements AutoCloseable {
         control.broker(pulls);
         Orchestrator orchestrator = new Orchestrator(store, loops, pulls);
         Allocator allocator = new Allocator(store, loops);
-        Scheduler scheduler = new Scheduler(store, loops);
+        Scheduler scheduler = new Scheduler(store, loops, pulls);
         orchestrator.start();
         allocator.start();
         scheduler.start();

@@ -16,7 +16,35 @@ public final class VolumeLocations {
 
     /** Returns whether Skep finds, moves and backs up the volume's data. Options refer to storage that Skep does not manage. */
     public static boolean isTracked(Volume volume) {
-        return isTracked(volume.getSpec().getDriver());
+        return isTracked(driver(volume));
+    }
+
+    /** Returns the driver in effect. A volume that already existed in the engines has the driver that they report. */
+    public static Driver driver(Volume volume) {
+        return hasEngineDriver(volume)
+                ? volume.getLocationsList().stream()
+                        .map(VolumeLocation::getData)
+                        .filter(data -> !data.getDriver().isEmpty())
+                        .map(data -> Driver.newBuilder()
+                                .setName(data.getDriver())
+                                .putAllOptions(data.getDriverOptionsMap())
+                                .build())
+                        .findFirst()
+                        .orElseThrow()
+                : volume.getSpec().getDriver();
+    }
+
+    /** Returns whether the engines mount all copies with content from a device or a plug-in. */
+    public static boolean hasEngineDriver(Volume volume) {
+        boolean found = false;
+        for (VolumeLocation copy : volume.getLocationsList()) {
+            if (!copy.getData().getDriver().isEmpty()) {
+                found = true;
+            } else if (!copy.hasData() || copy.getData().getHasContent()) {
+                return false;
+            }
+        }
+        return found;
     }
 
     public static boolean isTracked(Driver driver) {
@@ -25,7 +53,7 @@ public final class VolumeLocations {
 
     /** Returns whether the volume's driver is a plug-in that has declared local data, and a task has used the volume. */
     public static boolean hasDriverData(Volume volume) {
-        return !isTracked(volume) && volume.getLocationsCount() > 0;
+        return !isTracked(volume.getSpec().getDriver()) && volume.getLocationsCount() > 0;
     }
 
     /** Returns the policy in effect. Skep cannot move the data of a plug-in's driver. */
@@ -36,6 +64,19 @@ public final class VolumeLocations {
     /** Returns the locations whose data tasks use. */
     public static List<VolumeLocation> current(Volume volume) {
         return inState(volume, VolumeLocation.State.CURRENT);
+    }
+
+    /**
+     * Returns the copies that may have the data of one slot. If several nodes have current data, as after scaling down,
+     * that is the copy on the node of the slot's last task, or else a copy that a single slot has used.
+     */
+    public static List<VolumeLocation> candidates(Volume volume, String previousNodeId) {
+        if (isCurrentOn(volume, previousNodeId)) {
+            return find(volume, previousNodeId).stream().toList();
+        }
+        List<VolumeLocation> owned =
+                current(volume).stream().filter(copy -> !copy.getPerNode()).toList();
+        return owned.isEmpty() ? current(volume) : owned;
     }
 
     public static List<VolumeLocation> inState(Volume volume, VolumeLocation.State state) {

@@ -98,7 +98,7 @@ class RandomFaultConvergenceTest {
         leadersLoops.advance(Duration.between(leadersLoops.now(), loops.now()));
         new Orchestrator(store, leadersLoops, (node, request, responses) -> new Inbox<>()).start();
         new Allocator(store, leadersLoops).start();
-        new Scheduler(store, leadersLoops).start();
+        new Scheduler(store, leadersLoops, (node, request, responses) -> new Inbox<>()).start();
         dispatcher = new LeaderDispatcher(store, leadersLoops, new SwarmMembership("n1", "cluster"));
         dispatcher.start();
         NODES.forEach(this::connect);

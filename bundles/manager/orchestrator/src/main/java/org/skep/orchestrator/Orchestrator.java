@@ -8,7 +8,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.osgi.service.condition.Condition;
 import org.skep.api.node.Roles;
-import org.skep.orchestrator.update.PendingImages;
+import org.skep.orchestrator.update.PendingChecks;
 import org.skep.orchestrator.update.UpdateSupervisor;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Kind;
@@ -25,13 +25,13 @@ public final class Orchestrator {
     private final Store store;
     private final Loop loop;
     private final UpdateSupervisor updater;
-    private final PendingImages images;
+    private final PendingChecks checks;
     private StoreLoop storeLoop;
 
     @Activate
     public Orchestrator(@Reference Store store, @Reference Loops loops, @Reference NodeRequestBroker broker) {
         updater = new UpdateSupervisor(store, broker);
-        images = new PendingImages(broker);
+        checks = new PendingChecks(broker);
         this.store = store;
         loop = loops.open("skep-orchestrator");
     }
@@ -42,7 +42,7 @@ public final class Orchestrator {
                 loop,
                 store,
                 EnumSet.of(Kind.TASK, Kind.SERVICE, Kind.NODE, Kind.CLUSTER, Kind.VOLUME),
-                new OrchestratorLoop(store, updater, images));
+                new OrchestratorLoop(store, updater, checks));
     }
 
     @Deactivate
@@ -50,6 +50,6 @@ public final class Orchestrator {
         storeLoop.close();
         loop.close();
         updater.clear();
-        images.serviceIds().forEach(images::cancel);
+        checks.serviceIds().forEach(checks::cancel);
     }
 }

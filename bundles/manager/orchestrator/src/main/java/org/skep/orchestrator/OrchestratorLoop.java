@@ -5,7 +5,7 @@ import org.skep.orchestrator.reaper.TaskReaper;
 import org.skep.orchestrator.replicated.DrainReconciler;
 import org.skep.orchestrator.replicated.TaskMover;
 import org.skep.orchestrator.restart.DelayedStartReconciler;
-import org.skep.orchestrator.update.PendingImages;
+import org.skep.orchestrator.update.PendingChecks;
 import org.skep.orchestrator.update.PreStartReconciler;
 import org.skep.orchestrator.update.UpdateSupervisor;
 import org.skep.store.Change;
@@ -22,11 +22,11 @@ final class OrchestratorLoop implements Reconciler {
 
     private final List<Reconciler> reconcilers;
 
-    OrchestratorLoop(Store store, UpdateSupervisor updater, PendingImages images) {
+    OrchestratorLoop(Store store, UpdateSupervisor updater, PendingChecks checks) {
         reconcilers = List.of(
                 new DelayedStartReconciler(store),
                 new TaskMover(store),
-                new DrainReconciler(store, images),
+                new DrainReconciler(store, checks),
                 new PreStartReconciler(store),
                 new ServiceReconciler(store, updater),
                 // The constraint enforcer must follow the service reconciler, which starts the updates that the

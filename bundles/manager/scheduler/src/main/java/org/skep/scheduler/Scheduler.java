@@ -13,7 +13,9 @@ import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.osgi.service.condition.Condition;
 import org.skep.api.node.Roles;
 import org.skep.api.scheduling.PlacementStrategy;
+import org.skep.protocol.control.Move;
 import org.skep.protocol.placement.Rebalancer;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.scheduler.rebalance.PlacementSimulation;
 import org.skep.scheduler.rebalance.RebalancePlanner;
 import org.skep.scheduler.strategy.StrategyRegistry;
@@ -36,10 +38,10 @@ public final class Scheduler implements Rebalancer {
     private StoreLoop storeLoop;
 
     @Activate
-    public Scheduler(@Reference Store store, @Reference Loops loops) {
+    public Scheduler(@Reference Store store, @Reference Loops loops, @Reference NodeRequestBroker broker) {
         this.store = store;
         loop = loops.open("skep-scheduler");
-        schedulerLoop = new SchedulerLoop(store, strategies);
+        schedulerLoop = new SchedulerLoop(store, strategies, broker);
     }
 
     @Activate

@@ -18,6 +18,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.placement.InvalidConstraintException;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.scheduler.selection.NodeSelector;
@@ -43,6 +44,7 @@ final class SchedulerLoop implements Reconciler {
 
     private final Store store;
     private final StrategyRegistry strategies;
+    private final NodeRequestBroker broker;
     private final Map<String, Task> stoppedBeforeAssignment = new LinkedHashMap<>();
     /** The node of each task that has freed its room since the last pass, by the task's ID. */
     private final Map<String, String> freedBy = new HashMap<>();
@@ -57,10 +59,11 @@ final class SchedulerLoop implements Reconciler {
     private PendingTasks pendingTasks = new PendingTasks();
     private RecentFailures failures = new RecentFailures();
 
-    SchedulerLoop(Store store, StrategyRegistry strategies) {
+    SchedulerLoop(Store store, StrategyRegistry strategies, NodeRequestBroker broker) {
         this.store = store;
+        this.broker = broker;
         this.strategies = strategies;
-        this.volumes = new VolumeScheduling(store);
+        this.volumes = new VolumeScheduling(store, broker);
     }
 
     @Override
@@ -76,7 +79,8 @@ final class SchedulerLoop implements Reconciler {
         failures = RecentFailures.of(view, timers.now());
         stoppedBeforeAssignment.clear();
         nodesWithFreedCapacity.clear();
-        volumes = new VolumeScheduling(store);
+        volumes.close();
+        volumes = new VolumeScheduling(store, broker);
         view.tasks().all().forEach(this::classify);
         view.tasks().all().forEach(volumes.recorder()::found);
         schedule(view);
@@ -208,7 +212,7 @@ final class SchedulerLoop implements Reconciler {
         Set<String> released = keepRoomOfHeldTasks(view);
         TaskPlacer placer = new TaskPlacer(index, strategies, failures);
         retryWhereCapacityFreed(placer);
-        volumes.beforePass(this::classify);
+        volumes.beforePass(timers.now(), this::classify);
         SchedulingDecisions decisions = new SchedulingDecisions(store, timers.now());
         stoppedBeforeAssignment.values().forEach(decisions::shutDown);
         stoppedBeforeAssignment.clear();
@@ -276,12 +280,12 @@ final class SchedulerLoop implements Reconciler {
         nodesWithFreedCapacity.clear();
     }
 
-    /** Assigns each task that has waited for the room of its old task. Only the rules for data place tasks with volumes. */
+    /** Assigns each task that has waited for the room of its old task. Only the rules for data place tasks with mounts. */
     private void takeFreedRoom(PendingGroup group, View view, TaskPlacer placer, SchedulingDecisions decisions) {
         for (Task task : group.all()) {
             String nodeId = freedBy.get(task.getStatus().getWaitsFor());
             if (nodeId != null
-                    && VolumeUse.mounts(task.getSpec()).isEmpty()
+                    && !VolumeScheduling.hasData(task, view)
                     && placer.canTake(nodeId, group.requirements(view))) {
                 index.put(decisions.assign(task, index.get(nodeId).orElseThrow()));
                 pendingTasks.remove(task.getId());

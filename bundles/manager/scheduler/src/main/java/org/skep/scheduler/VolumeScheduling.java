@@ -1,5 +1,6 @@
 package org.skep.scheduler;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -7,21 +8,28 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.scheduler.volume.DataPlacement;
 import org.skep.scheduler.volume.DrainMoves;
+import org.skep.scheduler.volume.MountSearches;
+import org.skep.scheduler.volume.PreviousWriters;
+import org.skep.scheduler.volume.SourcePlacement;
 import org.skep.scheduler.volume.VolumeRecorder;
 import org.skep.store.Store;
 import org.skep.store.View;
+import org.skep.store.loop.Loop.Timer;
 import org.skep.store.loop.Timers;
 import org.skep.store.placement.TaskRequirements;
+import org.skep.store.volume.MountSources;
 import org.skep.store.volume.VolumeUse;
 
-/** The scheduler's work for tasks with named volumes. Other tasks cost nothing here. */
+/** The scheduler's work for tasks with named volumes or bind mounts. Other tasks cost nothing here. */
 final class VolumeScheduling {
     private final Store store;
     private final VolumeRecorder recorder;
+    private final MountSearches searches;
 
     /** Pending tasks that wait for their data. Each has its own reason, so they are not in a {@link PendingGroup}. */
     private final Set<String> waitingTaskIds = new LinkedHashSet<>();
@@ -29,10 +37,22 @@ final class VolumeScheduling {
     private boolean retryWaiting;
     private boolean planDrains = true;
     private boolean drainRetryScheduled;
+    private Timer searchTimer = () -> {};
+    private Instant nextPollAt = Instant.MAX;
 
-    VolumeScheduling(Store store) {
+    VolumeScheduling(Store store, NodeRequestBroker broker) {
         this.store = store;
         this.recorder = new VolumeRecorder(store);
+        this.searches = new MountSearches(broker);
+    }
+
+    void close() {
+        searches.clear();
+    }
+
+    static boolean hasData(Task task, View view) {
+        return !VolumeUse.mounts(task.getSpec()).isEmpty()
+                || new MountSources(view).of(task).stream().anyMatch(source -> !source.isSystemPath());
     }
 
     VolumeRecorder recorder() {
@@ -45,6 +65,7 @@ final class VolumeScheduling {
     }
 
     void nodeChanged() {
+        searches.clear();
         retryWaiting = true;
         planDrains = true;
     }
@@ -60,7 +81,8 @@ final class VolumeScheduling {
      *
      * @param requeue receives the waiting tasks that the pass must consider again
      */
-    void beforePass(Consumer<Task> requeue) throws InterruptedException {
+    void beforePass(Instant now, Consumer<Task> requeue) throws InterruptedException {
+        searches.beginPass(now);
         recorder.commit();
         if (retryWaiting) {
             retryWaiting = false;
@@ -71,11 +93,26 @@ final class VolumeScheduling {
 
     /** @param schedule runs a scheduling pass */
     void afterPass(NodeIndex index, Timers timers, Timers.Step schedule) throws InterruptedException {
-        if (!planDrains) {
-            return;
+        if (planDrains) {
+            planDrains(index, timers, schedule);
         }
+        searches.nextPoll()
+                .filter(delay -> timers.now().plus(delay).isBefore(nextPollAt))
+                .ifPresent(delay -> {
+                    searchTimer.cancel();
+                    nextPollAt = timers.now().plus(delay);
+                    searchTimer = timers.after(delay, () -> {
+                        nextPollAt = Instant.MAX;
+                        retryWaiting = true;
+                        planDrains = true;
+                        schedule.run();
+                    });
+                });
+    }
+
+    private void planDrains(NodeIndex index, Timers timers, Timers.Step schedule) throws InterruptedException {
         planDrains = false;
-        if (new DrainMoves(store, index, timers.now()).plan() && !drainRetryScheduled) {
+        if (new DrainMoves(store, index, searches, timers.now()).plan() && !drainRetryScheduled) {
             drainRetryScheduled = true;
             timers.after(DrainMoves.RETRY_DELAY, () -> {
                 drainRetryScheduled = false;
@@ -96,16 +133,20 @@ final class VolumeScheduling {
             NodeIndex index,
             RecentFailures failures,
             SchedulingDecisions decisions) {
-        if (VolumeUse.mounts(group.first().getSpec()).isEmpty()) {
+        if (!hasData(group.first(), store.view())) {
             return List.of();
         }
         // Unlike the view of the pass, this view includes what the recorder has just written.
         View view = store.view();
         DataPlacement placement = new DataPlacement(view, index, failures);
+        SourcePlacement sources = new SourcePlacement(view, index, failures, searches);
+        PreviousWriters writers = new PreviousWriters(view);
         List<Task> handled = new ArrayList<>();
         for (Task task : group.all()) {
             decisions.requireUnchangedVolumes(task, view);
-            DataPlacement.Decision decision = placement.decide(task, requirements);
+            DataPlacement.Decision decision = writers.findWait(task)
+                    .<DataPlacement.Decision>map(DataPlacement.Held::new)
+                    .orElseGet(() -> sources.decide(task, requirements, placement.decide(task, requirements)));
             if (decision instanceof DataPlacement.Anywhere) {
                 continue;
             }

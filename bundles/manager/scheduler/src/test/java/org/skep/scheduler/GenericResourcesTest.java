@@ -13,6 +13,7 @@ import org.skep.protocol.NamedGenericResource;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.session.Inbox;
 
 class GenericResourcesTest extends SchedulerFixture {
 
@@ -68,7 +69,7 @@ class GenericResourcesTest extends SchedulerFixture {
         node("n1", having(name("gpu", "a"), name("gpu", "b")));
         task("web", requiring("gpu", 1));
         scheduler.close();
-        new Scheduler(store, loops).start();
+        new Scheduler(store, loops, (node, request, responses) -> new Inbox<>()).start();
         loops.settle();
 
         assertThat(names(task("web", requiring("gpu", 1)))).containsExactly("b");

@@ -21,6 +21,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.Version;
+import org.skep.protocol.session.Inbox;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.strategy.StrategyRegistry;
 import org.skep.store.Kind;
@@ -51,7 +52,8 @@ final class RandomSwarm {
 
     final ManualLoops loops = new ManualLoops();
     final TestStore store = new TestStore(loops.clock());
-    final SchedulerLoop scheduling = new SchedulerLoop(store, new StrategyRegistry());
+    final SchedulerLoop scheduling =
+            new SchedulerLoop(store, new StrategyRegistry(), (node, request, responses) -> new Inbox<>());
     private int number;
 
     RandomSwarm() {

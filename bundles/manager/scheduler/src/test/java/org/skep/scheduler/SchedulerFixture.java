@@ -25,6 +25,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.Version;
+import org.skep.protocol.session.Inbox;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
 
@@ -36,7 +37,7 @@ public class SchedulerFixture {
 
     public final ManualLoops loops = new ManualLoops();
     public final TestStore store = new TestStore(loops.clock());
-    public final Scheduler scheduler = new Scheduler(store, loops);
+    public final Scheduler scheduler = new Scheduler(store, loops, (node, request, responses) -> new Inbox<>());
     private int number;
 
     public SchedulerFixture() {

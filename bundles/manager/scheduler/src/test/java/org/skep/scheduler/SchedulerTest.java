@@ -19,6 +19,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.Version;
+import org.skep.protocol.session.Inbox;
 import org.skep.store.Kind;
 
 class SchedulerTest extends SchedulerFixture {
@@ -242,7 +243,7 @@ class SchedulerTest extends SchedulerFixture {
         node("n1", resources(1, 100));
         task("web", reserving(1, 0));
         String waiting = task("web", reserving(1, 0));
-        new Scheduler(store, loops).start();
+        new Scheduler(store, loops, (node, request, responses) -> new Inbox<>()).start();
         loops.settle();
 
         assertThat(status(waiting).getState()).isEqualTo(TaskState.PENDING);

@@ -1,9 +1,6 @@
 package org.skep.simulation;
 
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.skep.protocol.Task;
@@ -11,12 +8,10 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.ContainerObserver;
-import org.skep.simulation.host.Data;
-import org.skep.simulation.host.DataObserver;
 import org.skep.store.Changes;
 
 /** Records the events on the hosts, and checks the rules that hold at every moment. */
-final class Observations implements ContainerObserver, DataObserver {
+final class Observations implements ContainerObserver {
     final Set<String> failedSlots = new HashSet<>();
     final Set<String> crashedSlots = new HashSet<>();
     Runnable afterStop = () -> {};
@@ -33,9 +28,6 @@ final class Observations implements ContainerObserver, DataObserver {
     private final World world;
     private final Set<String> finishedTasks = new HashSet<>();
 
-    /** For each volume, the newest data, and the data that was restored since. */
-    private final Map<String, Set<List<String>>> newest = new HashMap<>();
-
     Observations(World world) {
         this.world = world;
     }
@@ -51,24 +43,6 @@ final class Observations implements ContainerObserver, DataObserver {
         if (!container.isFinite()) {
             everWorked.add(container.task.serviceId());
         }
-    }
-
-    @Override
-    public void mounted(Container container, String volume, Data data) {
-        if (!container.isFinite()) {
-            Data written = data.with(container.task.id());
-            Set<List<String>> expected = newest.put(volume, new HashSet<>(Set.of(written.writes())));
-            world.require(
-                    expected == null || expected.contains(data.writes()),
-                    "a task starts on the newest data",
-                    container);
-            container.host.volumes.write(volume, written);
-        }
-    }
-
-    @Override
-    public void restored(String volume, Data data) {
-        newest.getOrDefault(volume, new HashSet<>()).add(data.writes());
     }
 
     @Override

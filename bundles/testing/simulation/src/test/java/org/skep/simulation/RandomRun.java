@@ -49,6 +49,7 @@ final class RandomRun {
     }
 
     private void begin(Dice dice) {
+        world.stops.enabled = true;
         if (dice.isEnabled("slow starts")) {
             world.hosts.forEach(host -> host.maxStartSeconds = 2);
         }

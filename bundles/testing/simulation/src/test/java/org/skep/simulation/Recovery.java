@@ -3,15 +3,18 @@ package org.skep.simulation;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.skep.protocol.Endpoint;
 import org.skep.protocol.Names;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.placement.SlotHealthRules;
+import org.skep.simulation.host.Container;
+import org.skep.simulation.host.Host;
 import org.skep.store.volume.VolumeUse;
 
-/** Checks that each service that has worked works again after the faults have ended. */
+/** Checks that each service that has worked has all possible replicas again after the faults have ended. */
 record Recovery(World world) {
 
     /** A task that was rejected during the longest restart delay is followed by another such delay. */
@@ -47,7 +50,9 @@ record Recovery(World world) {
     private Stream<String> advice(Service service) {
         return activeTasks(service)
                 .flatMap(task -> COMMAND.matcher(task.getStatus().getErr()).results())
-                .map(match -> match.group(1));
+                .map(match -> match.group(1))
+                // The other remedy is a copy that the user makes, which is not a command of Skep.
+                .filter(command -> !command.matches(".*relocate.empty.*"));
     }
 
     private void followAdvice(Service service) {
@@ -75,13 +80,46 @@ record Recovery(World world) {
 
     private List<Service> findMissing() {
         return world.services().stream()
-                .filter(service -> world.observed.everWorked.contains(service.getId())
-                        && world.working(Names.of(service)).isEmpty()
-                        && mustRun(service))
+                .filter(service ->
+                        world.observed.everWorked.contains(service.getId()) && mustRun(service) && lacksTask(service))
                 .toList();
     }
 
-    /** The user's own specification can prevent a start, and so can another service that has taken the resources. */
+    /** Returns whether fewer replicas work than the hosts can run. */
+    private boolean lacksTask(Service service) {
+        List<Container> working = world.working(Names.of(service));
+        HostRules rules = new HostRules(world);
+        if (service.getSpec().hasGlobal()) {
+            return world.hosts.stream()
+                    .filter(host -> working.stream().noneMatch(container -> container.host.equals(host)))
+                    .anyMatch(host -> canRun(rules, host, missingTask(service, working)));
+        }
+        return world.workingSlots(Names.of(service))
+                        < service.getSpec().getReplicated().getReplicas()
+                && world.hosts.stream().anyMatch(host -> canRun(rules, host, missingTask(service, working)));
+    }
+
+    private static boolean canRun(HostRules rules, Host host, Task task) {
+        return HostRules.meetsConstraints(host, task.getSpec())
+                && rules.hasMounts(host, task.getSpec())
+                && rules.hasRoom(host, task);
+    }
+
+    /** After a paused update, only the waiting task shows which revision its slot runs. */
+    private Task missingTask(Service service, List<Container> working) {
+        return activeTasks(service)
+                .filter(task -> working.stream()
+                        .noneMatch(container -> container.task.id().equals(task.getId())))
+                .findFirst()
+                .orElseGet(() -> Task.newBuilder()
+                        .setServiceId(service.getId())
+                        .setSpec(service.getSpec().getTask())
+                        .setEndpoint(Endpoint.newBuilder()
+                                .addAllPorts(service.getSpec().getEndpoint().getPortsList()))
+                        .build());
+    }
+
+    /** The user's own specification can prevent a start. */
     private boolean mustRun(Service service) {
         TaskSpec task = service.getSpec().getTask();
         return task.getContainer().getImage().contains(":good")
@@ -89,9 +127,6 @@ record Recovery(World world) {
                         .allMatch(active ->
                                 active.getSpec().getContainer().getImage().contains(":good"))
                 && task.getRestart().getMaxAttempts() == 0
-                && (service.getSpec().hasReplicated() || task.getPlacement().getConstraintsCount() == 0)
-                && activeTasks(service)
-                        .noneMatch(active -> active.getStatus().getErr().contains("no suitable node"))
                 && service.getSpec().getDependsOnList().stream()
                         .noneMatch(dependency ->
                                 world.working(dependency.getService()).isEmpty());

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
+import org.skep.api.runtime.TaskMount;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.simulation.host.BackupRepository;
@@ -240,7 +241,7 @@ final class VolumeRun implements DataObserver {
     }
 
     @Override
-    public void mounted(Container container, String volume, Data data) {
+    public void mounted(Container container, TaskMount mount, Data data) {
         boolean warned = world.view()
                 .tasks()
                 .get(container.task.id())

@@ -36,6 +36,8 @@ final class World implements AutoCloseable {
     SimulatedManager manager;
     Clients clients;
     final Observations observed = new Observations(this);
+    final Markers markers = new Markers(this);
+    final StopOrders stops = new StopOrders(this);
     final List<String> log = new ArrayList<>();
     final List<String> violations = new ArrayList<>();
 
@@ -49,7 +51,10 @@ final class World implements AutoCloseable {
         for (int number = 1; number <= hostCount; number++) {
             hosts.add(new Host("host" + number, number % 2 * 2, directory, time, observed));
         }
-        hosts.forEach(host -> host.dataObserver = observed);
+        for (Host host : hosts) {
+            host.dataObserver = markers;
+            host.sharedStorage = hosts.get(0).sharedStorage;
+        }
         startManager(InitialState::create);
         hosts.forEach(manager::join);
         time.advance(3);
@@ -58,6 +63,7 @@ final class World implements AutoCloseable {
     private void startManager(Consumer<Transaction> state) {
         manager = new SimulatedManager(time, hosts, requests, state);
         manager.store.watch(Set.of(Kind.TASK), observed::checkCompletedTasks);
+        manager.store.watch(Set.of(Kind.TASK), stops::check);
         try {
             clients = new Clients(manager, time);
         } catch (IOException e) {

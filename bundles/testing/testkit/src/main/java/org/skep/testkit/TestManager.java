@@ -139,7 +139,7 @@ final class TestManager {
         managerStore.bindProposer(leadership);
         Orchestrator orchestrator = new Orchestrator(store, loops, TestManager::pullImage);
         Allocator allocator = new Allocator(store, loops);
-        Scheduler scheduler = new Scheduler(store, loops);
+        Scheduler scheduler = new Scheduler(store, loops, TestManager::pullImage);
         orchestrator.start();
         allocator.start();
         scheduler.start();

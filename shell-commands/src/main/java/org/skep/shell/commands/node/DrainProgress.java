@@ -199,7 +199,7 @@ record DrainProgress(Control control, InstantSource clock, Session session) {
 
     private void warnAboutData(String id, String name, List<Volume> volumes) {
         volumes.stream()
-                .filter(volume -> VolumeLocations.isCurrentOn(volume, id))
+                .filter(volume -> VolumeLocations.isCurrentOn(volume, id) && !VolumeLocations.hasEngineDriver(volume))
                 .forEach(volume -> session.err()
                         .println("WARNING! Node " + name + " still has data of volume " + Names.of(volume)
                                 + (volume.getMove().getDrain()

@@ -33,6 +33,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSummary;
 import org.skep.shell.commands.listing.DecimalSize;
 import org.skep.shell.commands.listing.FilterKeys;
@@ -87,7 +88,7 @@ public final class VolumeLs implements ShellCommand {
                 .toList();
         Column<Volume> name = Column.of("VOLUME NAME", "Name", Names::of);
         Column<Volume> driver = Column.of(
-                "DRIVER", "Driver", volume -> volume.getSpec().getDriver().getName());
+                "DRIVER", "Driver", volume -> VolumeLocations.driver(volume).getName());
         Column<Volume> labels = Column.hidden(
                 "LABELS",
                 "Labels",
@@ -120,10 +121,9 @@ public final class VolumeLs implements ShellCommand {
     private static FilterKeys<Volume> filterKeys(Set<String> used) {
         return new FilterKeys<Volume>()
                 .flag(DANGLING, (volume, dangling) -> used.contains(Names.of(volume)) != dangling)
-                .key(
-                        "driver",
-                        (volume, driver) ->
-                                volume.getSpec().getDriver().getName().equals(driver))
+                .key("driver", (volume, driver) -> VolumeLocations.driver(volume)
+                        .getName()
+                        .equals(driver))
                 .label("label", volume -> volume.getSpec().getAnnotations().getLabelsMap())
                 .search("name", Names::of);
     }

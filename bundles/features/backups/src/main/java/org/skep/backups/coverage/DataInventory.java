@@ -56,7 +56,7 @@ public record DataInventory(View view) {
     }
 
     public static boolean isExternal(Volume volume) {
-        return isExternal(volume.getSpec().getDriver());
+        return isExternal(VolumeLocations.driver(volume));
     }
 
     private static boolean isExternal(Driver driver) {

@@ -1,7 +1,6 @@
 package org.skep.volumes.move;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
@@ -52,8 +51,12 @@ public final class VolumeMoveOperations implements ControlMethods {
             return InterruptionPlan.newBuilder()
                     .addAllLines(group.stream()
                             .flatMap(volume -> new VolumeUse(view).liveTasks(volume).stream())
-                            .map(task -> "service "
-                                    + task.getServiceAnnotations().getName() + " " + DrainPlan.WAITS_FOR_VOLUME)
+                            .map(task ->
+                                    "service " + task.getServiceAnnotations().getName() + " "
+                                            + DrainPlan.WAITS_FOR_VOLUME
+                                            + DrainPlan.leftSources(view, List.of(task))
+                                                    .map("; "::concat)
+                                                    .orElse(""))
                             .distinct()
                             .sorted()
                             .toList())
@@ -100,9 +103,12 @@ public final class VolumeMoveOperations implements ControlMethods {
         for (Volume member : group) {
             VolumeMoveValidator.requireTracked(member);
             VolumeLease.requireIdle(member);
-            use.tasks(member).stream()
-                    .filter(VolumeUse::isActive)
-                    .forEach(task -> requireSingleSlot(task, member, use));
+            use.findFixedUser(member, source.getNodeId()).ifPresent(task -> {
+                throw VolumeMoveValidator.refused(
+                        "volume " + Names.of(member) + " does not belong to one replica of service "
+                                + task.getServiceAnnotations().getName(),
+                        "scale the service to 1, or remove it, first");
+            });
             new VolumeMoveValidator(view).requireTasksCanRun(member, destination);
         }
         return group.stream()
@@ -129,17 +135,5 @@ public final class VolumeMoveOperations implements ControlMethods {
                     "choose the data with \"volume update " + name + " --use-node NODE\" first");
         }
         return candidates.get(0);
-    }
-
-    private static void requireSingleSlot(Task task, Volume volume, VolumeUse use) {
-        String service = task.getServiceAnnotations().getName();
-        boolean shared = VolumeUse.mounts(task.getSpec()).stream()
-                .anyMatch(
-                        mount -> use.volume(task, mount).equals(Optional.of(volume)) && !use.isSingleSlot(task, mount));
-        if (shared) {
-            throw VolumeMoveValidator.refused(
-                    "volume " + Names.of(volume) + " does not belong to one replica of service " + service,
-                    "scale the service to 1, or remove it, first");
-        }
     }
 }

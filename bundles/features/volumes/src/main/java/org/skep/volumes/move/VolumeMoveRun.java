@@ -7,10 +7,12 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.text.FailureText;
@@ -40,7 +42,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a stored move to its end. One transaction makes the destination the current location. Before that transaction,
- * the source is unchanged, and the move can fail or start again. After it, only leftovers are deleted.
+ * the source is unchanged, and the move can fail or start again. After it, the source is kept until the tasks run.
  */
 final class VolumeMoveRun {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeMoveRun.class);
@@ -59,6 +61,7 @@ final class VolumeMoveRun {
     private final VolumeNodes nodes;
     private final Map<String, VolumeData> sourceData = new LinkedHashMap<>();
     private final Set<String> overwritable = new HashSet<>();
+    private final Set<String> earlierTaskIds = new HashSet<>();
     private final AtomicLong transferred = new AtomicLong();
     private VolumeLease lease;
     private long reportedAt = System.nanoTime();
@@ -90,8 +93,8 @@ final class VolumeMoveRun {
             // After this write, the store shows whether a switch with an unknown outcome was committed.
             lease.startTasks();
         }
-        boolean switched = hasSwitched();
-        String result = switched ? "" : error;
+        String result = hasSwitched() ? awaitTasks() : error;
+        boolean switched = hasSwitched() && result.isEmpty();
         new VolumeCleanup(store, nodes, lease).run(volumeIds);
         if (switched) {
             markKeptSource();
@@ -104,8 +107,54 @@ final class VolumeMoveRun {
             LOG.warn(
                     "cannot move volume {}: {}",
                     String.join(", ", names()),
-                    FailureText.describe(error, "volume inspect"));
+                    FailureText.describe(result, "volume inspect"));
         }
+    }
+
+    /**
+     * If a task does not run, both copies are kept. The tasks return to the source unless one of them may have served
+     * with the new copy.
+     *
+     * @return the error of the move; empty if the tasks run
+     */
+    private String awaitTasks() throws InterruptedException {
+        MovedTasks tasks = new MovedTasks(store, clock, volumes(), earlierTaskIds);
+        Optional<String> failure = tasks.awaitFailure(lease);
+        if (failure.isEmpty()) {
+            return "";
+        }
+        boolean returns = tasks.haveOnlyFailed();
+        if (returns) {
+            try {
+                lease.stopTasks();
+            } catch (SkepException e) {
+                LOG.debug("cannot stop the tasks of volume {}: {}", String.join(", ", names()), e.getMessage());
+            }
+            returns = tasks.haveOnlyFailed() && tasks.haveStopped();
+        }
+        String current = returns ? move.getFromNodeId() : move.getToNodeId();
+        String other = returns ? move.getToNodeId() : move.getFromNodeId();
+        String error = failure.get()
+                + (returns
+                        ? "; the tasks use the data on the source again, and the destination keeps its copy"
+                        : "; the tasks use the data on the destination; to return to the source's copy, run \"volume update "
+                                + names().get(0) + " --use-node NODE\"");
+        lease.update(volume -> withMove(
+                withState(
+                        withState(VolumeLease.withStoppedTasks(volume, false), other, VolumeLocation.State.OUTDATED),
+                        current,
+                        VolumeLocation.State.CURRENT),
+                next -> next.setPhase(VolumeMove.Phase.FAILED)
+                        .setError(error)
+                        .setFinishedAt(Times.timestamp(clock.instant()))));
+        return error;
+    }
+
+    private static Volume withState(Volume volume, String nodeId, VolumeLocation.State state) {
+        return VolumeLocations.find(volume, nodeId)
+                .map(copy -> VolumeLocations.with(
+                        volume, copy.toBuilder().setState(state).build()))
+                .orElse(volume);
     }
 
     private void markKeptSource() throws InterruptedException {
@@ -127,8 +176,18 @@ final class VolumeMoveRun {
         Node destination = node(move.getToNodeId());
         Set<String> disruptedBefore = copyWithRetries(source, destination);
         requireCanFinish();
-        lease.update(volume -> withMove(
-                volume, next -> next.setPhase(VolumeMove.Phase.STOPPING_TASKS).setStoppedTasks(true)));
+        // An earlier attempt may have stopped the tasks already.
+        List<String> serviceIds = volumes().stream()
+                .flatMap(volume -> Stream.concat(
+                        volume.getMove().getStoppedServiceIdsList().stream(),
+                        VolumeRestart.workingTasks(store.view(), volume).stream()
+                                .map(Task::getServiceId)))
+                .distinct()
+                .toList();
+        lease.update(volume -> withMove(volume, next -> next.setPhase(VolumeMove.Phase.STOPPING_TASKS)
+                .setStoppedTasks(true)
+                .clearStoppedServiceIds()
+                .addAllStoppedServiceIds(serviceIds)));
         lease.stopTasks();
         if (!disruptedBefore.containsAll(disruptedTaskIds())) {
             // A crash can lose a file's new modification time and keep its new content, which would hide the change.
@@ -141,6 +200,7 @@ final class VolumeMoveRun {
             new VolumeCopier(nodes)
                     .install(destination, name, nodes.query(source, name, false).getMarker());
         }
+        store.view().tasks().onNode(destination.getId()).forEach(task -> earlierTaskIds.add(task.getId()));
         lease.update(volume -> switchTo(destination, source, volume));
     }
 
@@ -217,7 +277,9 @@ final class VolumeMoveRun {
             throw refused(
                     "node " + Names.of(destination) + " already has other data of volume " + name
                             + (existing.getDirectory().isEmpty() ? "" : " in " + existing.getDirectory()),
-                    "delete that data, or choose another node");
+                    existing.getDriver().isEmpty()
+                            ? "delete that data, or choose another node"
+                            : "choose another node");
         }
     }
 

@@ -18,8 +18,19 @@ public interface RuntimeVolumes {
      *
      * @param directory the directory on the engine's host; empty if the data is elsewhere, such as on a server
      * @param external whether the volume may have been created by someone other than Skep
+     * @param driver the driver of a volume without a directory; otherwise empty
+     * @param options the options of that driver that are not secret
      */
-    record Stored(Optional<Path> directory, boolean external) {}
+    record Stored(Optional<Path> directory, boolean external, String driver, Map<String, String> options) {
+        public Stored(Optional<Path> directory, boolean external) {
+            this(directory, external, "", Map.of());
+        }
+    }
+
+    /** Describes a path on the engine's host, whose file system may differ from that of this process. */
+    default PathStatus findPath(Path path) throws InterruptedException {
+        return PathStatus.of(path);
+    }
 
     /** Returns the names of the runtime's volume drivers. */
     List<String> drivers() throws InterruptedException;

@@ -9,6 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
@@ -20,11 +23,14 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.internal.StoreState;
 import org.skep.store.volume.DrainRules;
+import org.skep.store.volume.MountSource;
+import org.skep.store.volume.MountSources;
 import org.skep.store.volume.VolumeUse;
 
 /** Drains a node in a copy of the state, with the drain's own checks, and assumes that images and programs work. */
@@ -33,33 +39,46 @@ public final class DrainPlan {
 
     private final Transaction state;
     private final String nodeId;
-    private final ReplacementCheck check;
+    private final ReplacementNodes check;
+    private final StartConditions conditions;
+    private final Optional<MountSearch> search;
     private final DrainRules rules;
     private final Instant now = Instant.now();
     private final Map<String, List<Task>> unvisited;
     private final Map<String, String> effects = new TreeMap<>();
     private boolean lacksRoom;
 
-    public DrainPlan(View view, Node node, boolean moveVolumes) {
+    /** @param broker finds the sources of mounts; empty on a manager that may not be the leader */
+    public DrainPlan(View view, Optional<NodeRequestBroker> broker, Node node, boolean moveVolumes) {
         state = ((StoreState) view).copy();
         nodeId = node.getId();
         Node.Builder drained = node.toBuilder();
         drained.getSpecBuilder().setAvailability(NodeSpec.Availability.DRAIN).setKeepVolumes(!moveVolumes);
         state.update(drained.build());
-        check = new ReplacementCheck(state);
+        search = broker.map(requests -> new MountSearch(
+                requests,
+                view,
+                view.tasks().onNode(nodeId).stream()
+                        .filter(ReplacementNodes::stays)
+                        .flatMap(task -> new MountSources(view).required(task).stream())
+                        .collect(Collectors.toSet()),
+                now));
+        check = new ReplacementNodes(state, search);
+        conditions = new StartConditions(state);
         rules = new DrainRules(state);
         // A failing task has no room between its attempts, but may take the room at any time.
         lacksRoom = view.services().all().stream()
-                .filter(service -> ReplacementCheck.competesForRoom(service.getSpec()))
+                .filter(service -> ReplacementNodes.competesForRoom(service.getSpec()))
                 .flatMap(service -> view.tasks().ofService(service.getId()).stream())
                 .anyMatch(DrainPlan::isBetweenAttempts);
         unvisited = view.tasks().onNode(nodeId).stream()
-                .filter(ReplacementCheck::stays)
+                .filter(ReplacementNodes::stays)
                 .collect(Collectors.groupingBy(Task::getServiceId));
     }
 
     /** Returns a line for each service that is interrupted or blocks the drain, sorted by name. */
     public List<String> run() {
+        search.ifPresent(DrainPlan::await);
         List<Service> services = unvisited.keySet().stream()
                 .flatMap(id -> state.services().get(id).stream())
                 .sorted(Comparator.comparing(Names::of))
@@ -78,6 +97,15 @@ public final class DrainPlan {
         return effects.entrySet().stream()
                 .map(effect -> "service " + effect.getKey() + " " + effect.getValue())
                 .toList();
+    }
+
+    private static void await(MountSearch search) {
+        try (search) {
+            search.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw SkepException.state(ErrorCodes.INTERRUPTED, "interrupted while planning the drain", "try again");
+        }
     }
 
     /** A node on which the service's tasks keep failing has room between the attempts, but not for another replica. */
@@ -101,7 +129,7 @@ public final class DrainPlan {
         boolean fits = check.reserveAmong(withoutDrainedNode(state.nodes().all()), task, spec)
                 .isEmpty();
         lacksRoom |= !fits
-                && ReplacementCheck.competesForRoom(spec)
+                && ReplacementNodes.competesForRoom(spec)
                 && !check.suitableNodes(spec).isEmpty();
         return fits;
     }
@@ -112,7 +140,7 @@ public final class DrainPlan {
         if (tasks.isEmpty() || check.suitableNodes(service.getSpec()).isEmpty()) {
             return false;
         }
-        ReplacementCheck worstCase = new ReplacementCheck(state);
+        ReplacementNodes worstCase = new ReplacementNodes(state);
         // Without its node, a task with a volume is not bound to that node.
         List<Task> unassigned = List.of(tasks.get(0).toBuilder().clearNodeId().build());
         for (Service other :
@@ -137,13 +165,17 @@ public final class DrainPlan {
     private List<Task> competingTasks(Service service) {
         return unvisited.get(service.getId()).stream()
                 .filter(task -> moves(task, service.getSpec())
-                        && ReplacementCheck.competesForRoom(
+                        && ReplacementNodes.competesForRoom(
                                 SpecsInUse.revisionOf(task, service).getSpec()))
                 .toList();
     }
 
     private boolean moves(Task task, ServiceSpec spec) {
-        return !spec.hasGlobal() && (!rules.needsData(task) || rules.movesData(task, nodeId));
+        return !spec.hasGlobal()
+                && !rules.waitsForNode(task)
+                && (!rules.needsVolume(task)
+                        || rules.movesData(task, nodeId)
+                                && rules.findMoveObstacle(task, nodeId).isEmpty());
     }
 
     private List<Node> withoutDrainedNode(Collection<Node> nodes) {
@@ -156,9 +188,60 @@ public final class DrainPlan {
             service.getSpec().getDependsOnList().forEach(dependency -> state.services()
                     .named(dependency.getService())
                     .ifPresent(other -> visit(other, unplaced)));
-            drain(service, tasks, unplaced.get(service.getId()))
-                    .ifPresent(effect -> effects.put(Names.of(service), effect));
+            List<Task> staying = unplaced.get(service.getId());
+            List<Task> moving =
+                    tasks.stream().filter(task -> !staying.contains(task)).toList();
+            String effect = Stream.of(
+                            drain(service, tasks, staying), unsearchedSources(moving), leftSources(state, moving))
+                    .flatMap(Optional::stream)
+                    .collect(Collectors.joining("; "));
+            if (!effect.isEmpty()) {
+                effects.put(Names.of(service), effect);
+            }
         }
+    }
+
+    private Optional<String> unsearchedSources(List<Task> tasks) {
+        MountSources sources = new MountSources(state);
+        return Optional.of(tasks.stream()
+                        .flatMap(task -> sources.of(task).stream().filter(source -> sources.isProtected(task, source)))
+                        .map(MountSource::toString)
+                        .distinct()
+                        .collect(Collectors.joining(" and ")))
+                .filter(names -> search.isEmpty() && !names.isEmpty())
+                .map("moves only to a node that has the source of "::concat);
+    }
+
+    /** Names the writable bind mounts of tasks that change their node. */
+    public static Optional<String> leftSources(View view, List<Task> tasks) {
+        return Optional.of(boundData(view, tasks))
+                .filter(sources -> !sources.isEmpty())
+                .map(sources -> "leaves the data of " + sources + " on the node");
+    }
+
+    private static String boundData(View view, List<Task> tasks) {
+        return tasks.stream()
+                .flatMap(task -> new MountSources(view).of(task).stream())
+                .filter(source -> source.isPath() && source.holdsData())
+                .map(MountSource::toString)
+                .distinct()
+                .collect(Collectors.joining(" and "));
+    }
+
+    /** Returns why the nodes that could otherwise take a task lack a source of its mounts. */
+    private Optional<String> findMissingSource(Service service, List<Task> unplaced) {
+        return unplaced.stream()
+                .filter(task -> service.getSpec().hasReplicated())
+                .flatMap(task -> {
+                    ServiceSpec spec = SpecsInUse.revisionOf(task, service).getSpec();
+                    List<Task> unassigned =
+                            List.of(task.toBuilder().clearNodeId().build());
+                    List<Node> nodes = rules.movesData(task, nodeId)
+                            ? check.suitableNodes(spec)
+                            : check.destinations(unassigned, spec);
+                    return check.explainSources(task, spec, withoutDrainedNode(nodes)).stream();
+                })
+                .findFirst();
     }
 
     private Optional<String> drain(Service service, List<Task> tasks, List<Task> unplaced) {
@@ -171,17 +254,31 @@ public final class DrainPlan {
             return stop(tasks, "stops and is not restarted, because its restart condition is none");
         }
         if (tasks.stream().anyMatch(rules::waitsForNode)) {
-            return Optional.of("stops on the node, and waits there with its volume");
+            String data = boundData(state, tasks);
+            return Optional.of("stops on the node, and waits there with its " + (data.isEmpty() ? "volume" : data));
+        }
+        Optional<String> missingSource = findMissingSource(service, unplaced);
+        if (missingSource.isPresent()
+                && !state.nodes().get(nodeId).orElseThrow().getSpec().getKeepVolumes()) {
+            return blocks(missingSource.get());
+        }
+        Optional<String> fixedUser = tasks.stream()
+                .flatMap(task -> rules.findMoveObstacle(task, nodeId).stream())
+                .findFirst();
+        if (fixedUser.isPresent()) {
+            return blocks(fixedUser.get());
         }
         if (unplaced.stream().anyMatch(task -> rules.movesData(task, nodeId))) {
             return blocks("no other node can take the task and its data");
         }
-        if (spec.hasReplicated() && tasks.stream().anyMatch(rules::needsData)) {
-            return check.startObstacle(service, nodeId, now)
+        if (spec.hasReplicated() && tasks.stream().anyMatch(rules::needsVolume)) {
+            return conditions
+                    .startObstacle(service, nodeId, now)
                     .filter(any -> unplaced.isEmpty())
                     .flatMap(DrainPlan::blocks)
                     .or(() -> stop(
-                            check.unmetCondition(service, "", now).isPresent() ? tasks : unplaced, WAITS_FOR_VOLUME));
+                            conditions.unmetCondition(service, "", now).isPresent() ? tasks : unplaced,
+                            WAITS_FOR_VOLUME));
         }
         if (unplaced.size() == tasks.size() && !runsElsewhere(service)) {
             return stop(tasks, "stops until the node returns, because no other node can run it");
@@ -191,9 +288,10 @@ public final class DrainPlan {
 
     private Optional<String> move(Service service, List<Task> tasks, List<Task> unplaced) {
         ServiceSpec spec = service.getSpec();
-        Optional<String> condition = check.unmetCondition(service, "", now);
+        Optional<String> condition = conditions.unmetCondition(service, "", now);
         if (condition.isPresent()) {
-            return check.unmetCondition(service, nodeId, now)
+            return conditions
+                    .unmetCondition(service, nodeId, now)
                     .flatMap(DrainPlan::blocks)
                     .or(() -> stop(tasks, "can stop, because " + condition.get()));
         }
@@ -204,14 +302,14 @@ public final class DrainPlan {
                             + " of its tasks until the node returns, because no other node has room");
         }
         // The order in which the replacements take the room is not predictable.
-        if (lacksRoom && ReplacementCheck.competesForRoom(spec)) {
+        if (lacksRoom && ReplacementNodes.competesForRoom(spec)) {
             return stop(tasks, "can lose tasks, if other services take the remaining room first");
         }
-        ReplacementCheck.Turn turn = check.nextToDrain(service, tasks, /* nodesSettled= */ true, now);
+        DrainTurn turn = DrainTurn.next(state, service, tasks, /* nodesSettled= */ true, now);
         return turn.obstacle()
                 .flatMap(DrainPlan::blocks)
                 .or(() -> Optional.of("stops until its replacement runs, because its update order is stop-first")
-                        .filter(any -> turn.mayStop().size() == tasks.size() && !runsElsewhere(service)))
+                        .filter(any -> turn.tasks().size() == tasks.size() && !runsElsewhere(service)))
                 .filter(any -> !ServiceDefaults.startsFirst(spec.getUpdate(), spec));
     }
 

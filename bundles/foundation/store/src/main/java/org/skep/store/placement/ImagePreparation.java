@@ -30,8 +30,7 @@ import org.skep.store.volume.VolumeUse;
  * The part of a {@link ReplacementCheck} that takes time: destinations pull the image before the old tasks stop. Only the
  * old tasks' nodes and a few others pull, unless all of those fail, so that an image is not copied to every node.
  */
-public final class ImagePreparation implements AutoCloseable {
-    public static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+final class ImagePreparation implements AutoCloseable {
     private static final int MAX_ATTEMPTS = 20;
     /** If no task can stay on its node, the scheduler gets at least this choice. */
     private static final int MIN_NEW_NODES = 3;
@@ -40,7 +39,7 @@ public final class ImagePreparation implements AutoCloseable {
      * @param nodeIds the nodes that the replacements must prefer; empty for all
      * @param error why the old tasks must not stop; otherwise empty
      */
-    public record Result(List<String> nodeIds, String error) {}
+    record Result(List<String> nodeIds, String error) {}
 
     private final NodeRequestBroker broker;
     private final ServiceSpec spec;
@@ -49,10 +48,10 @@ public final class ImagePreparation implements AutoCloseable {
     private final Set<String> oldNodes = new HashSet<>();
     private final Set<String> selected = new HashSet<>();
     private final Set<String> withImage = new HashSet<>();
-    private final Map<String, NodePull> pulls = new HashMap<>();
+    private final Map<String, NodeRequest> pulls = new HashMap<>();
     private final Map<String, Integer> attempts = new HashMap<>();
 
-    public ImagePreparation(NodeRequestBroker broker, ServiceSpec spec, List<Task> oldTasks, Instant start) {
+    ImagePreparation(NodeRequestBroker broker, ServiceSpec spec, List<Task> oldTasks, Instant start) {
         this.broker = broker;
         this.spec = spec;
         this.oldTasks = oldTasks;
@@ -60,18 +59,8 @@ public final class ImagePreparation implements AutoCloseable {
         oldTasks.forEach(task -> oldNodes.add(task.getNodeId()));
     }
 
-    /** Like {@link #poll}, but waits for the result until the timeout. */
-    public Optional<Result> await(View view, List<Node> destinations, Duration timeout) throws InterruptedException {
-        for (long begin = System.nanoTime(); ; Thread.sleep(POLL_INTERVAL.toMillis())) {
-            Optional<Result> result = poll(view, destinations, start, Optional.empty());
-            if (result.isPresent() || System.nanoTime() - begin >= timeout.toNanos()) {
-                return result;
-            }
-        }
-    }
-
     /** Starts the missing pulls. Returns empty while a node pulls. */
-    public Optional<Result> poll(View view, List<Node> destinations, Instant now, Optional<Duration> maxWait) {
+    Optional<Result> poll(View view, List<Node> destinations, Instant now, Optional<Duration> maxWait) {
         if (selected.isEmpty()) {
             select(view, destinations);
         }
@@ -134,17 +123,22 @@ public final class ImagePreparation implements AutoCloseable {
         if (node.getDescription().getFeatureLevel() < FeatureLevel.SAFETY_RULES) {
             return Optional.of("");
         }
-        Optional<NodePull.Result> pulled = pulls.computeIfAbsent(
-                        id, any -> NodePull.start(broker, id, RegistryAuthInjector.pullRequest(spec.getTask(), view)))
-                .result();
-
-        if (pulled.filter(NodePull.Result::temporary).isPresent()
-                && (oldNodes.contains(id) || !hasChoice && hasAttemptsLeft(node))) {
+        NodeRequest pull = pulls.computeIfAbsent(
+                id, any -> NodeRequest.start(broker, id, RegistryAuthInjector.pullRequest(spec.getTask(), view)));
+        if (!pull.isDone()) {
+            return Optional.empty();
+        }
+        if (pull.response().isEmpty() && (oldNodes.contains(id) || !hasChoice && hasAttemptsLeft(node))) {
             pulls.remove(id).cancel();
             return Optional.empty();
         }
-        pulled.filter(found -> found.error().isEmpty()).ifPresent(found -> withImage.add(id));
-        return pulled.map(NodePull.Result::error);
+        String error = pull.response()
+                .map(response -> response.getImagePull().getError())
+                .orElse("the node or its engine is unavailable");
+        if (error.isEmpty()) {
+            withImage.add(id);
+        }
+        return Optional.of(error);
     }
 
     /** After an election, a node needs some time and several attempts to connect to the new leader. */
@@ -156,7 +150,7 @@ public final class ImagePreparation implements AutoCloseable {
     /** The scheduler considers spread preferences, data and room before it considers the image. */
     private boolean canAvoid(Node node, List<String> usable, View view) {
         TaskSpec task = spec.getTask();
-        boolean fitsAnywhere = task.getPlacement().getMaxReplicas() == 0 && !ReplacementCheck.competesForRoom(spec);
+        boolean fitsAnywhere = task.getPlacement().getMaxReplicas() == 0 && !ReplacementNodes.competesForRoom(spec);
         if (usable.isEmpty() || task.getPlacement().getPreferencesCount() > 0) {
             return false;
         }
@@ -173,7 +167,7 @@ public final class ImagePreparation implements AutoCloseable {
 
     /** With start-first, a replacement takes any free node before its old task makes room. */
     private boolean fitsBesideOldTasks(List<String> usable, View view) {
-        ReplacementCheck check = new ReplacementCheck(view);
+        ReplacementNodes check = new ReplacementNodes(view);
         List<Node> nodes =
                 usable.stream().flatMap(id -> view.nodes().get(id).stream()).toList();
         long parallelism = spec.hasUpdate() ? spec.getUpdate().getParallelism() : 1;
@@ -190,7 +184,7 @@ public final class ImagePreparation implements AutoCloseable {
 
     @Override
     public void close() {
-        pulls.values().forEach(NodePull::cancel);
+        pulls.values().forEach(NodeRequest::cancel);
         pulls.clear();
     }
 }

@@ -2,6 +2,9 @@ package org.skep.store.volume;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
@@ -29,6 +32,18 @@ public record DrainRules(View view) {
         return !needed.isEmpty()
                 && !spec(nodeId).getKeepVolumes()
                 && needed.stream().noneMatch(volume -> VolumeLocations.policy(volume) == RelocatePolicy.WAIT);
+    }
+
+    /** Returns why the data that the drain would move with the task must stay. */
+    public Optional<String> findMoveObstacle(Task task, String nodeId) {
+        VolumeUse use = new VolumeUse(view);
+        return neededVolumes(task, nodeId).stream()
+                .filter(any -> movesData(task, nodeId))
+                .flatMap(volume -> use.movingTogether(volume, nodeId).stream())
+                .flatMap(volume -> use.findFixedUser(volume, nodeId).stream()
+                        .map(other -> "service " + other.getServiceAnnotations().getName() + " also mounts volume "
+                                + Names.of(volume) + ", and cannot follow the data; remove that service first"))
+                .findFirst();
     }
 
     /** Returns whether the drain of the task's node leaves the task alone. */
@@ -65,22 +80,37 @@ public record DrainRules(View view) {
         return spec(task.getNodeId()).getKeepVolumes() && hasData(task);
     }
 
-    /** Returns whether the task is a replica with a volume whose data is on the task's node. */
+    /** Returns whether the task is a replica with a mount whose data is on the task's node. */
     public boolean hasData(Task task) {
+        VolumeUse use = new VolumeUse(view);
+        MountSources sources = new MountSources(view);
         return isReplica(task)
-                && new VolumeUse(view)
-                        .volumes(task).stream()
-                                .anyMatch(volume -> VolumeLocations.isCurrentOn(volume, task.getNodeId()));
+                && (localVolumes(use, task).anyMatch(volume -> VolumeLocations.isCurrentOn(volume, task.getNodeId()))
+                        || sources.of(task).stream()
+                                .anyMatch(source -> source.holdsData()
+                                        && sources.isProtected(task, source)
+                                        && sources.isLastUsedOn(task, source, task.getNodeId())));
     }
 
     /** Returns whether the task can run only where the data of one of its volumes is. */
+    public boolean needsVolume(Task task) {
+        return localVolumes(new VolumeUse(view), task)
+                .flatMap(volume -> VolumeLocations.current(volume).stream())
+                .map(VolumeLocation::getNodeId)
+                .anyMatch(nodeId -> spec(nodeId).getKeepVolumes()
+                        || !neededVolumes(task, nodeId).isEmpty());
+    }
+
+    /** Returns whether the task can run only where the data of one of its mounts is. */
     public boolean needsData(Task task) {
-        return new VolumeUse(view)
-                .volumes(task).stream()
-                        .flatMap(volume -> VolumeLocations.current(volume).stream())
-                        .map(VolumeLocation::getNodeId)
-                        .anyMatch(nodeId -> spec(nodeId).getKeepVolumes()
-                                || !neededVolumes(task, nodeId).isEmpty());
+        MountSources sources = new MountSources(view);
+        return needsVolume(task) || sources.of(task).stream().anyMatch(source -> sources.isProtected(task, source));
+    }
+
+    private static Stream<Volume> localVolumes(VolumeUse use, Task task) {
+        return VolumeUse.mounts(task.getSpec()).stream()
+                .filter(mount -> use.classify(task, mount).isLocal())
+                .flatMap(mount -> use.volume(task, mount).stream());
     }
 
     private boolean isReplica(Task task) {

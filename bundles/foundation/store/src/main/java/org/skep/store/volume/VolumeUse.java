@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
+import org.skep.protocol.Driver;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -20,6 +21,8 @@ import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.placement.BindMounts;
+import org.skep.protocol.placement.PublishedPorts;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.Dependents;
@@ -197,27 +200,124 @@ public record VolumeUse(View view) {
                         .isPresent();
     }
 
+    /** Determines where the data of a task's mount is. */
+    public MountKind classify(Task task, Mount mount) {
+        if (mount.getType() == Mount.Type.BIND) {
+            return BindMounts.holdsData(mount) ? directoryKind(task, mount) : MountKind.NO_DATA;
+        }
+        Optional<Volume> volume = isNamed(mount) ? volume(task, mount) : Optional.empty();
+        Driver driver = volume.map(VolumeLocations::driver)
+                .orElse(mount.getVolumeOptions().getDriverConfig());
+        if (!isNamed(mount) || driver.getOptionsOrDefault("type", "").equals("tmpfs")) {
+            return MountKind.NO_DATA;
+        }
+        if (boundDirectory(task, mount).isPresent()) {
+            return mount.getReadonly() ? MountKind.NO_DATA : directoryKind(task, mount);
+        }
+        if (!VolumeLocations.isTracked(driver)
+                && volume.filter(VolumeLocations::hasDriverData).isEmpty()) {
+            return MountKind.SHARED;
+        }
+        return isSingleSlot(task, mount)
+                        || volume.filter(found -> isStable(mount) && followsOwner(task, found))
+                                .isPresent()
+                ? MountKind.ON_NODE
+                : MountKind.PER_NODE;
+    }
+
+    private MountKind directoryKind(Task task, Mount mount) {
+        return isGlobal(task) || !isStable(mount) ? MountKind.PER_NODE : MountKind.ON_NODE;
+    }
+
+    /** Returns the host path of a volume that was declared with {@code o=bind}. */
+    Optional<String> boundDirectory(Task task, Mount mount) {
+        Driver driver = volume(task, mount)
+                .map(volume -> volume.getSpec().getDriver())
+                .orElse(mount.getVolumeOptions().getDriverConfig());
+        return Optional.of(driver.getOptionsOrDefault("device", ""))
+                .filter(path -> path.startsWith("/")
+                        && !path.contains(TEMPLATE_START)
+                        && driver.getOptionsOrDefault("type", "").equals("none"));
+    }
+
+    boolean isGlobal(Task task) {
+        return view.services()
+                .get(task.getServiceId())
+                .map(Service::getSpec)
+                .filter(spec -> spec.hasGlobal() || spec.hasGlobalJob())
+                .isPresent();
+    }
+
+    /** Replicas that can share a node need the only copy of a volume that a single slot of another service writes. */
+    private boolean followsOwner(Task task, Volume volume) {
+        return VolumeLocations.current(volume).size() == 1
+                && view.services()
+                        .get(task.getServiceId())
+                        .map(Service::getSpec)
+                        .filter(spec -> spec.hasReplicated()
+                                && spec.getTask().getPlacement().getMaxReplicas() == 0
+                                && PublishedPorts.onHost(spec.getEndpoint().getPortsList())
+                                        .isEmpty())
+                        .isPresent()
+                && otherWriters(volume, task).anyMatch(service -> possibleMounts(service, volume)
+                        .anyMatch(mount -> isSingleSlot(
+                                Task.newBuilder().setServiceId(service.getId()).build(), mount)));
+    }
+
+    /** Returns whether the task can write data that outlasts the task. */
+    public boolean writesData(Task task, Mount mount) {
+        return !mount.getReadonly() && classify(task, mount) != MountKind.NO_DATA;
+    }
+
+    public boolean writesData(Task task) {
+        return task.getSpec().getContainer().getMountsList().stream().anyMatch(mount -> writesData(task, mount));
+    }
+
     /** Returns whether a service other than the task's service mounts the volume. */
     public boolean isUsedByOtherService(Volume volume, Task task) {
+        return otherServices(volume, task).findAny().isPresent();
+    }
+
+    /** Readers do not change who owns the data. */
+    public boolean isWrittenByOtherService(Volume volume, Task task) {
+        return otherWriters(volume, task).findAny().isPresent();
+    }
+
+    private Stream<Service> otherWriters(Volume volume, Task task) {
+        return otherServices(volume, task)
+                .filter(service -> possibleMounts(service, volume).anyMatch(mount -> !mount.getReadonly()));
+    }
+
+    private Stream<Service> otherServices(Volume volume, Task task) {
         return candidates(volume).stream()
-                .filter(service -> !service.getId().equals(task.getServiceId()))
-                .anyMatch(service -> isMountedBy(service, volume));
+                .filter(service -> !service.getId().equals(task.getServiceId()) && isMountedBy(service, volume));
     }
 
-    /** Returns whether several services use the volume's name on different nodes, each with its own data. */
-    public boolean hasDataPerService(Volume volume, Task task) {
-        return VolumeLocations.current(volume).size() > 1 && isUsedByOtherService(volume, task);
-    }
-
-    /** Returns the task's volumes that only its slot uses and that have current data on the node. */
-    public List<Volume> singleSlotVolumes(Task task, String nodeId) {
+    /** Returns the task's volumes of the kind {@link MountKind#ON_NODE}, whether or not they have data yet. */
+    public List<Volume> ownVolumes(Task task) {
         return mounts(task.getSpec()).stream()
-                .filter(mount -> isSingleSlot(task, mount))
+                .filter(mount -> classify(task, mount) == MountKind.ON_NODE)
                 .flatMap(mount -> volume(task, mount).stream())
-                .filter(volume -> VolumeLocations.isCurrentOn(volume, nodeId))
-                .filter(volume -> !hasDataPerService(volume, task))
                 .distinct()
                 .toList();
+    }
+
+    /** Returns the task's own volumes that have current data on the node. */
+    public List<Volume> ownVolumes(Task task, String nodeId) {
+        return ownVolumes(task).stream()
+                .filter(volume -> VolumeLocations.isCurrentOn(volume, nodeId))
+                .toList();
+    }
+
+    /** Returns an active task that cannot follow the volume if the volume's data leaves the node. */
+    public Optional<Task> findFixedUser(Volume volume, String nodeId) {
+        return tasks(volume).stream()
+                .filter(VolumeUse::isActive)
+                .filter(task -> !ownVolumes(task).contains(volume)
+                        || isLive(task)
+                                && !task.getNodeId().equals(nodeId)
+                                && VolumeLocations.isCurrentOn(volume, task.getNodeId()))
+                .findFirst();
     }
 
     /**
@@ -229,7 +329,7 @@ public record VolumeUse(View view) {
         for (int i = 0; i < group.size(); i++) {
             tasks(group.get(i)).stream()
                     .filter(VolumeUse::isActive)
-                    .flatMap(task -> singleSlotVolumes(task, nodeId).stream())
+                    .flatMap(task -> ownVolumes(task, nodeId).stream())
                     .filter(other -> other.getSpec().getRelocate() != RelocatePolicy.EMPTY && !group.contains(other))
                     .distinct()
                     .toList()
@@ -240,7 +340,7 @@ public record VolumeUse(View view) {
 
     /** Returns the volumes on the node without which the task does not start. */
     public List<Volume> neededVolumes(Task task, String nodeId) {
-        return singleSlotVolumes(task, nodeId).stream()
+        return ownVolumes(task, nodeId).stream()
                 .filter(volume -> volume.getSpec().getRelocate() != RelocatePolicy.EMPTY)
                 .toList();
     }

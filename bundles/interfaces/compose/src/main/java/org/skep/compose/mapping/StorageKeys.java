@@ -28,7 +28,7 @@ final class StorageKeys {
                     MountKeys.PARSER,
                     StorageKeys::addMounts,
                     "`VOLUME:/PATH` or `./DIRECTORY:/PATH`, optionally with `:ro`. A bind mount uses the directory on the task's"
-                            + " host, and creates it if it is missing."),
+                            + " host. A new replica creates a missing directory."),
             SchemaKey.withPath(
                     "tmpfs",
                     TMPFS,

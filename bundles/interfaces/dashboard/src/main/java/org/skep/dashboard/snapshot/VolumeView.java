@@ -6,6 +6,7 @@ import org.skep.control.Stacks;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeBackupSummary;
+import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSummary;
 
 /** Converts a volume to the dashboard's JSON form. */
@@ -20,7 +21,7 @@ final class VolumeView {
                 "stack",
                 Stacks.nameOf(volume.getSpec().getAnnotations()),
                 "driver",
-                volume.getSpec().getDriver().getName(),
+                VolumeLocations.driver(volume).getName(),
                 "nodes",
                 summary.nodes(),
                 "size",

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.VolumeSummary;
 import org.skep.protocol.volume.VolumeData;
@@ -32,10 +33,10 @@ public final class VolumeTree {
     public static Map<String, Object> of(Volume volume) {
         Tree tree = new Tree()
                 .put("CreatedAt", Tree.time(volume.getMeta().getCreatedAt()))
-                .put("Driver", volume.getSpec().getDriver().getName())
+                .put("Driver", VolumeLocations.driver(volume).getName())
                 .put("Labels", Tree.sorted(volume.getSpec().getAnnotations().getLabelsMap()))
                 .put("Name", volume.getSpec().getAnnotations().getName())
-                .put("Options", Tree.sorted(volume.getSpec().getDriver().getOptionsMap()))
+                .put("Options", Tree.sorted(VolumeLocations.driver(volume).getOptionsMap()))
                 .put("Scope", "global");
         Map<String, Object> status = status(volume);
         return (status.isEmpty() ? tree : tree.put("Status", status)).build();

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.TaskStates;
-import org.skep.orchestrator.update.PendingImages;
+import org.skep.orchestrator.update.PendingChecks;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
@@ -40,7 +40,7 @@ public final class DrainReconciler implements Reconciler {
     private static final Duration PULL_POLL_INTERVAL = Duration.ofMillis(250);
 
     private final Store store;
-    private final PendingImages images;
+    private final PendingChecks checks;
 
     /** The services that have tasks on drained nodes. */
     private final Set<String> serviceIds = new HashSet<>();
@@ -50,8 +50,8 @@ public final class DrainReconciler implements Reconciler {
     private Timer deadlineTimer = () -> {};
     private Instant nodesSettledAt = Instant.MIN;
 
-    public DrainReconciler(Store store, PendingImages images) {
-        this.images = images;
+    public DrainReconciler(Store store, PendingChecks checks) {
+        this.checks = checks;
         this.store = store;
     }
 
@@ -116,7 +116,7 @@ public final class DrainReconciler implements Reconciler {
                     view.services().get(id).filter(found -> found.getSpec().hasReplicated());
             if (service.isPresent()) {
                 ServicePlan plan = new ServicePlan(view, service.get(), timers.now());
-                ServiceDrain drain = new ServiceDrain(store, images, plan, nodesSettled);
+                ServiceDrain drain = new ServiceDrain(store, checks, plan, nodesSettled);
                 drain.advance();
                 if (plan.isIncomplete()) {
                     // This loop does not see all changes that free capacity, such as the removal of a config.
@@ -126,8 +126,8 @@ public final class DrainReconciler implements Reconciler {
                 drain.deadlines().forEach(deadlines::add);
             }
         }
-        images.serviceIds().stream().filter(id -> !serviceIds.contains(id)).forEach(images::cancel);
-        if (!images.serviceIds().isEmpty()) {
+        checks.serviceIds().stream().filter(id -> !serviceIds.contains(id)).forEach(checks::cancel);
+        if (!checks.serviceIds().isEmpty()) {
             deadlines.add(now.plus(PULL_POLL_INTERVAL));
         }
         deadlineTimer.cancel();

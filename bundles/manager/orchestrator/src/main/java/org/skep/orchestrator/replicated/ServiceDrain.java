@@ -12,7 +12,7 @@ import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.SlotKey;
 import org.skep.orchestrator.plan.TaskStates;
 import org.skep.orchestrator.restart.RestartSupervisor;
-import org.skep.orchestrator.update.PendingImages;
+import org.skep.orchestrator.update.PendingChecks;
 import org.skep.orchestrator.update.UpdateSettings;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Service;
@@ -27,20 +27,21 @@ import org.skep.store.SpecsInUse;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
-import org.skep.store.placement.ImagePreparation;
+import org.skep.store.placement.DrainReplacement;
+import org.skep.store.placement.DrainTurn;
 import org.skep.store.placement.ReplacementCheck;
+import org.skep.store.placement.Verdict;
 import org.skep.store.volume.DrainRules;
 
 /** The next step of the drains of one service. The step is derived from the stored tasks, so any leader can continue. */
 final class ServiceDrain {
 
     private final Store store;
-    private final PendingImages images;
+    private final PendingChecks checks;
     private final ServicePlan plan;
     private final Service service;
     private final UpdateSettings settings;
     private final DrainRules rules;
-    private final ReplacementCheck check;
 
     private final boolean nodesSettled;
 
@@ -48,15 +49,14 @@ final class ServiceDrain {
     private final List<Task> unschedulable;
 
     /** @param nodesSettled whether a task that the scheduler has rejected is known to fit on no node */
-    ServiceDrain(Store store, PendingImages images, ServicePlan plan, boolean nodesSettled) {
-        this.images = images;
+    ServiceDrain(Store store, PendingChecks checks, ServicePlan plan, boolean nodesSettled) {
+        this.checks = checks;
         this.store = store;
         this.plan = plan;
         this.nodesSettled = nodesSettled;
         service = plan.service();
         settings = UpdateSettings.configured(service.getSpec());
         rules = new DrainRules(plan.view());
-        check = new ReplacementCheck(plan.view());
         SlotHealthRules slotHealth = rules.slotHealth(plan.now());
         unschedulable = activeTasks()
                 .filter(task -> nodesSettled && slotHealth.isUnschedulable(task, service) && !rules.needsData(task))
@@ -108,10 +108,15 @@ final class ServiceDrain {
     private boolean fitsNowhere(Task task) {
         Service revision = SpecsInUse.revisionOf(task, service);
         return unschedulable.stream().anyMatch(other -> other.getSpecVersion().equals(revision.getSpecVersion()))
-                && check.unmetCondition(service, task.getNodeId(), plan.now()).isEmpty()
+                && checkWithoutRequests(task).isReady()
                 && replacements(task).allMatch(unschedulable::contains)
                 && !(SpecsInUse.isUpdating(service)
                         && Outdated.test(task, revision, plan.view().nodes()::get));
+    }
+
+    private Verdict checkWithoutRequests(Task task) {
+        return ReplacementCheck.withoutRequests()
+                .evaluate(DrainReplacement.forDrain(plan.view(), List.of(task), Optional.empty()), plan.now());
     }
 
     private boolean isBeingReplaced(Task task) {
@@ -130,7 +135,14 @@ final class ServiceDrain {
     /** @return why the remaining tasks cannot move */
     private Optional<String> startReplacements(List<Task> remaining, List<Task> waiting) throws InterruptedException {
         List<Task> ready = waiting.stream().filter(this::isDue).toList();
-        Batches.update(store, next(ready, remaining.size() - ready.size()), task -> 2, (tx, task) -> {
+        List<Task> next = next(ready, remaining.size() - ready.size());
+        // The old tasks keep running, but a replacement without its sources would never start or fail.
+        if (next.stream().anyMatch(rules::needsData)) {
+            next = check(next).map(Verdict::tasks).orElse(List.of());
+        } else {
+            checks.cancel(service.getId());
+        }
+        Batches.update(store, next, task -> 2, (tx, task) -> {
             if (isUnchanged(tx, task)) {
                 TaskMover.beginDrainMove(tx, task, service, plan.now());
             }
@@ -146,14 +158,17 @@ final class ServiceDrain {
                         .findFirst())
                 .or(() -> remaining.stream()
                         .findFirst()
-                        .flatMap(task -> check.startObstacle(service, task.getNodeId(), plan.now()))
+                        .map(this::checkWithoutRequests)
+                        .filter(Verdict::isBlocked)
+                        .map(Verdict::reason)
                         .filter(any -> nodesSettled));
     }
 
     /** @return why the waiting tasks cannot move */
     private Optional<String> stopNextTasks(List<Task> waiting) throws InterruptedException {
-        ReplacementCheck.Turn turn = check.nextToDrain(service, waiting, nodesSettled, plan.now());
-        stopOncePrepared(turn.mayStop().stream().filter(this::isDue).toList());
+        DrainTurn turn = DrainTurn.next(plan.view(), service, waiting, nodesSettled, plan.now());
+        check(turn.tasks().stream().filter(this::isDue).toList()).ifPresent(verdict -> verdict.tasks()
+                .forEach(task -> RestartSupervisor.replace(plan, slotOf(task), task, verdict.nodeIds())));
         return turn.obstacle();
     }
 
@@ -161,30 +176,31 @@ final class ServiceDrain {
         return !plan.now().isBefore(Times.instant(task.getDrainFailure().getRetryAt()));
     }
 
-    /** Stops tasks of one revision when destinations have the image, or if there is no destination to wait for. */
-    private void stopOncePrepared(List<Task> due) throws InterruptedException {
+    /** Checks the tasks of one revision, and records a failure in those tasks. Returns empty if no task is due. */
+    private Optional<Verdict> check(List<Task> due) throws InterruptedException {
         if (due.isEmpty()) {
-            images.cancel(service.getId());
-            return;
+            checks.cancel(service.getId());
+            return Optional.empty();
         }
         Service revision = SpecsInUse.revisionOf(due.get(0), service);
         List<Task> tasks = due.stream()
                 .filter(task -> SpecsInUse.revisionOf(task, service).equals(revision))
                 .toList();
-        Optional<ImagePreparation.Result> result =
-                images.poll(plan, revision.getSpec(), tasks, check.destinations(tasks, revision.getSpec()));
-        if (result.isPresent() && result.get().error().isEmpty()) {
-            tasks.forEach(task -> RestartSupervisor.replace(
-                    plan, slotOf(task), task, result.get().nodeIds()));
-        } else if (result.isPresent()) {
+        Verdict verdict = checks.evaluate(
+                plan, revision.getSpec(), DrainReplacement.forDrain(plan.view(), tasks, settings.maxWait()));
+        if (verdict.state() != Verdict.State.WAITING) {
+            checks.cancel(service.getId());
+        }
+        if (verdict.isBlocked() && verdict.isAboutPreparation()) {
             Batches.update(store, tasks, (tx, task) -> {
                 if (isUnchanged(tx, task)) {
                     tx.update(task.toBuilder()
-                            .setDrainFailure(TaskMover.failure(result.get().error(), plan.now()))
+                            .setDrainFailure(TaskMover.failure(verdict.reason(), plan.now()))
                             .build());
                 }
             });
         }
+        return Optional.of(verdict);
     }
 
     private List<Task> next(List<Task> tasks, long unfinished) {
@@ -195,7 +211,7 @@ final class ServiceDrain {
                         .toList();
     }
 
-    /** Such a failure is from the task's own move or image. */
+    /** Such a failure is from the task's own move, image or mounts. */
     private static boolean hasOwnFailure(Task task) {
         return task.getDrainFailure().hasRetryAt();
     }

@@ -24,6 +24,7 @@ import org.skep.store.View;
 import org.skep.store.loop.Batches;
 import org.skep.store.loop.Reconciler;
 import org.skep.store.loop.Timers;
+import org.skep.store.volume.VolumeUse;
 
 /**
  * Starts tasks with the desired state READY once the restart delay has elapsed and the old tasks being replaced have
@@ -174,9 +175,10 @@ public final class DelayedStartReconciler implements Reconciler {
     }
 
     private boolean predecessorsStoppedOrTimedOut(PendingStart entry, View view) {
-        return entry.stopTimedOut
-                || entry.predecessors.stream()
-                        .flatMap(id -> view.tasks().get(id).stream())
-                        .allMatch(task -> TaskStates.hasReleasedSlot(task, view));
+        // Two writers could damage the data, so the wait for a writer has no limit.
+        return entry.predecessors.stream()
+                .flatMap(id -> view.tasks().get(id).stream())
+                .allMatch(task -> TaskStates.hasReleasedSlot(task, view)
+                        || entry.stopTimedOut && !new VolumeUse(view).writesData(task));
     }
 }

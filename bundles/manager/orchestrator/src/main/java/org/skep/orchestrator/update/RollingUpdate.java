@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,9 +20,9 @@ import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.Outdated;
-import org.skep.store.placement.ReplacementCheck;
+import org.skep.store.placement.Replacement;
+import org.skep.store.placement.UpdateReplacement;
 
 /**
  * Computes the next step of a rolling update. The step is derived from the stored tasks each time, so any leader can
@@ -188,66 +188,63 @@ final class RollingUpdate {
     }
 
     /**
-     * Plans the next task changes.
+     * Describes the tasks that the next step would stop. A rollback waits for dependencies only to keep running tasks,
+     * because the unmet dependency may be the reason for the rollback.
      *
      * @param startMoreSlots whether to start updating further slots
-     * @return why no further slot can start, if no slot in progress can change that
      */
-    Optional<String> advance(boolean startMoreSlots) {
+    Replacement nextReplacement(boolean startMoreSlots) {
+        Service service = plan.service();
+        long idleSlots =
+                waiting.stream().filter(slot -> !slot.slot().isRunning()).count();
+        boolean needsDependencies = (hasWaitingSlots() || stopsFirst())
+                && (!UpdateStates.isRollingBack(service)
+                        || plan.view().tasks().ofService(service.getId()).stream()
+                                .anyMatch(task -> TaskStates.isRunning(task)
+                                        && !RestartSupervisor.isRunningAndUpToDate(task, service, plan.view())));
+        return new UpdateReplacement(
+                plan.view(),
+                service,
+                new UpdateReplacement.Step(
+                        waiting.stream()
+                                .flatMap(slot -> runningTask(slot.slot()).stream())
+                                .toList(),
+                        started.stream()
+                                .flatMap(slot -> slot.startingTask().stream())
+                                .filter(TaskStates::isUnassigned)
+                                .toList(),
+                        startMoreSlots && canStartSlot()
+                                ? OptionalLong.of(Math.max(0, slotsToStart() - idleSlots))
+                                : OptionalLong.empty(),
+                        settings.startFirst(),
+                        idleSlots == 0 && started.stream().noneMatch(this::countsTowardParallelism),
+                        needsDependencies),
+                settings.maxWait());
+    }
+
+    private static Optional<Task> runningTask(Slot slot) {
+        return slot.activeTasks().stream().filter(TaskStates::isRunning).findFirst();
+    }
+
+    /**
+     * Plans the next task changes. Slots without a running task are updated before the others.
+     *
+     * @param ready the running tasks that may stop
+     */
+    void advance(boolean startMoreSlots, List<Task> ready) {
         started.stream()
                 .filter(slot -> slot.dirty() && slot.startingTask().isPresent())
                 .filter(slot -> !settings.startFirst() || mustMakeRoom(slot))
                 .forEach(this::stopOld);
-        return startMoreSlots && canStartSlot() ? startSlots() : Optional.empty();
-    }
-
-    private Optional<String> startSlots() {
-        ReplacementCheck check = new ReplacementCheck(plan.view());
-        // A task that cannot leave a broken node fails the update at once, in either order.
-        Optional<String> obstacle = waiting.stream()
-                .flatMap(slot -> slot.slot().activeTasks().stream())
-                .filter(this::runsOnUnhealthyNode)
-                .flatMap(task -> new ReplacementCheck(plan.view())
-                        .reserve(task, plan.service().getSpec()).stream())
-                .findFirst();
-        if (obstacle.isPresent()) {
-            return obstacle;
-        }
-        // The room that an earlier step has counted on is taken, although the scheduler has not assigned that task yet.
-        started.stream()
-                .flatMap(slot -> slot.startingTask().stream())
-                .filter(TaskStates::isUnassigned)
-                .forEach(task -> check.reserve(task, plan.service().getSpec()));
-        long limit = slotsToStart();
-        long count = 0;
-        // Slots without a running task are updated before the others.
-        Iterator<Slot> slots = waiting.stream()
+        Set<String> readyIds = ready.stream().map(Task::getId).collect(Collectors.toSet());
+        waiting.stream()
                 .map(SlotUpdate::slot)
+                .filter(slot -> runningTask(slot)
+                        .map(task -> readyIds.contains(task.getId()))
+                        .orElse(true))
                 .sorted(Comparator.comparing(Slot::isRunning))
-                .iterator();
-        while (count < limit && slots.hasNext()) {
-            Slot slot = slots.next();
-            obstacle = slot.activeTasks().stream()
-
-                    // With start-first, an old task stays while its new task waits for room.
-                    .filter(task -> TaskStates.isRunning(task) && !settings.startFirst())
-                    .findFirst()
-                    .flatMap(task -> check.reserve(task, plan.service().getSpec()));
-            if (obstacle.isEmpty()) {
-                startSlot(slot);
-                count++;
-            }
-        }
-        return count == 0 && started.stream().noneMatch(this::countsTowardParallelism) ? obstacle : Optional.empty();
-    }
-
-    private boolean runsOnUnhealthyNode(Task task) {
-        return TaskStates.isRunning(task)
-                && plan.view()
-                        .nodes()
-                        .get(task.getNodeId())
-                        .filter(node -> !NodeRules.isHealthy(node))
-                        .isPresent();
+                .limit(startMoreSlots ? slotsToStart() : 0)
+                .forEach(this::startSlot);
     }
 
     /** Returns whether an old task must stop before its replacement can start, although the order is start-first. */

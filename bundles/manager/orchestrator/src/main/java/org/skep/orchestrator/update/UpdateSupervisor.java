@@ -13,12 +13,8 @@ import java.util.function.UnaryOperator;
 import org.skep.orchestrator.plan.ModeOrchestrator;
 import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.SlotKey;
-import org.skep.orchestrator.plan.TaskStates;
-import org.skep.orchestrator.restart.RestartSupervisor;
 import org.skep.protocol.CheckedUpdates;
-import org.skep.protocol.Node;
 import org.skep.protocol.Service;
-import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateChecks;
@@ -28,14 +24,12 @@ import org.skep.protocol.UpdateImage;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Revisions;
 import org.skep.store.SpecsInUse;
-import org.skep.store.StartOrder;
 import org.skep.store.Store;
 import org.skep.store.Transaction;
-import org.skep.store.View;
 import org.skep.store.loop.Loop.Timer;
 import org.skep.store.loop.Timers;
-import org.skep.store.placement.ImagePreparation;
 import org.skep.store.placement.ReplacementCheck;
+import org.skep.store.placement.Verdict;
 
 /** Starts, advances and completes the rolling updates of services. */
 public final class UpdateSupervisor {
@@ -50,24 +44,14 @@ public final class UpdateSupervisor {
 
     private final Store store;
 
-    private final PendingImages images;
-    private final Map<String, CheckedImage> checkedImages = new HashMap<>();
+    private final PendingChecks replacementChecks;
     private final Map<String, UpdateProgress> inProgress = new HashMap<>();
     private final Map<String, Timer> wakeups = new HashMap<>();
     private final Set<String> waitingForDependencies = new HashSet<>();
     private Timers timers;
 
-    private record CheckedImage(Service service, ImagePreparation.Result result) {
-        boolean isFor(Service current) {
-            return current.getSpecVersion().equals(service.getSpecVersion())
-                    && current.getUpdateStatus()
-                            .getStartedAt()
-                            .equals(service.getUpdateStatus().getStartedAt());
-        }
-    }
-
     public UpdateSupervisor(Store store, NodeRequestBroker broker) {
-        images = new PendingImages(broker);
+        replacementChecks = new PendingChecks(broker);
         this.store = store;
     }
 
@@ -77,8 +61,7 @@ public final class UpdateSupervisor {
 
     public void clear() {
         inProgress.clear();
-        images.serviceIds().forEach(images::cancel);
-        checkedImages.clear();
+        replacementChecks.serviceIds().forEach(replacementChecks::cancel);
         wakeups.clear();
         waitingForDependencies.clear();
     }
@@ -90,8 +73,7 @@ public final class UpdateSupervisor {
                 .get(serviceId)
                 .filter(SpecsInUse::isUpdating)
                 .isEmpty()) {
-            images.cancel(serviceId);
-            checkedImages.remove(serviceId);
+            replacementChecks.cancel(serviceId);
         }
         waitingForDependencies.remove(serviceId);
         cancelWakeup(serviceId);
@@ -175,72 +157,66 @@ public final class UpdateSupervisor {
             updateService(service, (tx, current) -> CheckedUpdates.with(current, nextChecks));
         } else if (update.isDone() && checksPassed && !CheckedUpdates.isUnpromoted(service)) {
             updateService(service, (tx, current) -> UpdateStates.completed(current, plan.now()));
-        } else if (prepareImage(plan, progress)) {
-            Optional<String> unmetDependency =
-                    update.hasWaitingSlots() || update.stopsFirst() ? unmetDependency(service) : Optional.empty();
-            Optional<String> obstacle = unmetDependency.isEmpty() ? update.advance(checksPassed) : Optional.empty();
-            plan.commit(store);
-            if (obstacle.isPresent()) {
-                failUnlessJustStarted(plan, progress, obstacle.get());
-                return;
-            }
-            recordDependencyWait(service, unmetDependency);
-            if (update.stopsFirst() && !UpdateStates.hasStopsFirstNote(service)) {
-                updateService(service, (tx, current) -> UpdateStates.withStopsFirstNote(current));
-            }
-            progress.refresh(store.view(), plan.affectedSlots());
-            // A restarted dependency becomes stable without a change in the store.
-            unmetDependency
-                    .map(any -> plan.now().plus(SLOW_POLL_INTERVAL))
-                    .or(new RollingUpdate(plan, progress)::nextDeadline)
-                    .ifPresent(moment -> scheduleWakeup(progress, moment));
+        } else {
+            replaceTasks(plan, progress, update, checksPassed);
         }
     }
 
-    /** Returns whether the nodes have the image. Otherwise, a timer or a change of the service continues the update. */
-    private boolean prepareImage(ServicePlan plan, UpdateProgress progress) throws InterruptedException {
+    private void replaceTasks(ServicePlan plan, UpdateProgress progress, RollingUpdate update, boolean checksPassed)
+            throws InterruptedException {
         Service service = plan.service();
-        Optional<ImagePreparation.Result> result = Optional.ofNullable(checkedImages.get(service.getId()))
-                .filter(checked -> checked.isFor(service))
-                .map(CheckedImage::result)
-                .or(() -> checkImage(plan, progress));
+        Verdict verdict = replacementChecks.evaluate(
+                plan,
+                List.of(service.getSpecVersion(), service.getUpdateStatus().getStartedAt()),
+                update.nextReplacement(checksPassed));
+        if (!recordPreparation(plan, progress, verdict)) {
+            return;
+        }
+        Optional<String> unmetDependency =
+                Optional.of(verdict.reason()).filter(any -> verdict.cause() == Verdict.Cause.DEPENDENCY);
+        if (unmetDependency.isEmpty()) {
+            update.advance(checksPassed && verdict.isReady(), verdict.tasks());
+        }
+        plan.commit(store);
+        if (verdict.isBlocked()) {
+            failUnlessJustStarted(plan, progress, verdict.reason());
+            return;
+        }
+        recordDependencyWait(service, unmetDependency);
+        if (update.stopsFirst() && !UpdateStates.hasStopsFirstNote(service)) {
+            updateService(service, (tx, current) -> UpdateStates.withStopsFirstNote(current));
+        }
+        progress.refresh(store.view(), plan.affectedSlots());
+        // A restarted dependency becomes stable without a change in the store.
+        unmetDependency
+                .map(any -> plan.now().plus(SLOW_POLL_INTERVAL))
+                .or(new RollingUpdate(plan, progress)::nextDeadline)
+                .ifPresent(moment -> scheduleWakeup(progress, moment));
+    }
 
-        String error = result.map(ImagePreparation.Result::error).orElse("");
+    /** Returns whether the nodes are prepared. Otherwise, a timer or a change of the service continues the update. */
+    private boolean recordPreparation(ServicePlan plan, UpdateProgress progress, Verdict verdict)
+            throws InterruptedException {
+        Service service = plan.service();
+        UpdateImage stored = service.getUpdateStatus().getImage();
+        boolean waits = verdict.isAboutPreparation() && !verdict.isBlocked();
+        String error = verdict.isAboutPreparation() && verdict.isBlocked() ? verdict.reason() : "";
+        // A new leader keeps the preferred nodes, because no old task may be left to check.
         UpdateImage status = UpdateImage.newBuilder()
-                .setPulling(result.isEmpty() && hasLasted(plan, REPORT_DELAY))
+                .setPulling(waits && hasLasted(plan, REPORT_DELAY))
                 .setMissing(!error.isEmpty())
-                .addAllNodeIds(result.map(ImagePreparation.Result::nodeIds).orElse(List.of()))
+                .addAllNodeIds(verdict.nodeIds().isEmpty() ? stored.getNodeIdsList() : verdict.nodeIds())
                 .build();
-        if (!status.equals(service.getUpdateStatus().getImage())) {
+        if (!status.equals(stored)) {
             updateService(service, (tx, current) -> UpdateStates.withImage(current, status, error));
             return false;
         }
-        if (result.isEmpty()) {
+        if (waits) {
             scheduleWakeup(
                     progress,
-                    plan.now().plus(status.getPulling() ? SLOW_POLL_INTERVAL : ImagePreparation.POLL_INTERVAL));
+                    plan.now().plus(status.getPulling() ? SLOW_POLL_INTERVAL : ReplacementCheck.POLL_INTERVAL));
         }
-        return result.isPresent();
-    }
-
-    private Optional<ImagePreparation.Result> checkImage(ServicePlan plan, UpdateProgress progress) {
-        List<Task> oldTasks = progress.slots().stream()
-                .filter(SlotUpdate::waiting)
-                .flatMap(slot -> slot.slot().activeTasks().stream())
-                .filter(TaskStates::isRunning)
-                .toList();
-        if (oldTasks.isEmpty()) {
-            return Optional.of(new ImagePreparation.Result(
-                    plan.service().getUpdateStatus().getImage().getNodeIdsList(), ""));
-        }
-        ServiceSpec spec = plan.service().getSpec();
-        ReplacementCheck check = new ReplacementCheck(plan.view());
-        List<Node> destinations = check.destinations(oldTasks, spec);
-        // The same deploy may still make room.
-        Optional<ImagePreparation.Result> result =
-                images.poll(plan, spec, oldTasks, destinations.isEmpty() ? check.suitableNodes(spec) : destinations);
-        result.ifPresent(found -> checkedImages.put(plan.service().getId(), new CheckedImage(plan.service(), found)));
-        return result;
+        return !waits;
     }
 
     private static boolean hasLasted(ServicePlan plan, Duration duration) {
@@ -258,20 +234,6 @@ public final class UpdateSupervisor {
             UpdateImage missing = UpdateImage.newBuilder().setMissing(true).build();
             updateService(service, (tx, current) -> UpdateStates.withImage(current, missing, obstacle));
         }
-    }
-
-    /**
-     * Returns the dependency that new tasks would wait for. A rollback waits only to keep running tasks,
-     * because the unmet dependency may be the reason for the rollback.
-     */
-    private Optional<String> unmetDependency(Service service) {
-        View view = store.view();
-        return new StartOrder(view)
-                .obstacleForReplacement(service, service, timers.now())
-                .filter(any -> !UpdateStates.isRollingBack(service)
-                        || view.tasks().ofService(service.getId()).stream()
-                                .anyMatch(task -> TaskStates.isRunning(task)
-                                        && !RestartSupervisor.isRunningAndUpToDate(task, service, view)));
     }
 
     private void recordDependencyWait(Service service, Optional<String> unmetDependency) throws InterruptedException {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.orchestrator.OrchestratorFixture;
-import org.skep.orchestrator.update.PendingImages;
+import org.skep.orchestrator.update.PendingChecks;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
@@ -272,7 +272,7 @@ class DrainTest {
         assertThat(runningOn()).containsExactly("n1");
         List<Duration> delays = new ArrayList<>();
         Loop loop = swarm.loops.open("drain");
-        DrainReconciler reconciler = new DrainReconciler(swarm.store, new PendingImages(swarm.pulls));
+        DrainReconciler reconciler = new DrainReconciler(swarm.store, new PendingChecks(swarm.pulls));
         reconciler.attach(new Timers() {
             @Override
             public Instant now() {

@@ -9,18 +9,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.skep.protocol.Mount;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceDefaults;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.placement.InvalidConstraintException;
 import org.skep.protocol.placement.Rebalancer.Move;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
-import org.skep.scheduler.selection.VolumeAffinity;
 import org.skep.store.View;
 import org.skep.store.placement.NodeFilter;
 import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
+import org.skep.store.volume.VolumeUse;
 
 /**
  * Simulates task moves on a copy of the node index. These tasks never move:
@@ -93,7 +96,15 @@ public final class PlacementSimulation {
                 && task.getSpecVersion().equals(service.getSpecVersion())
                 && task.getSpec().getNetworksList().stream().allMatch(network -> network.getAddressesCount() == 0)
                 && task.getSpec().getContainer().getMountsList().stream()
-                        .noneMatch(mount -> VolumeAffinity.isLocalVolume(mount, view));
+                        .noneMatch(mount -> mustStay(task, mount, service.getSpec(), new VolumeUse(view)));
+    }
+
+    /** A move starts the replacement first, which would give the data of a single slot two writers. */
+    private static boolean mustStay(Task task, Mount mount, ServiceSpec spec, VolumeUse use) {
+        return use.classify(task, mount).isLocal()
+                || use.writesData(task, mount)
+                        && use.isSingleSlot(task, mount)
+                        && !ServiceDefaults.startsFirst(spec.getUpdate(), spec);
     }
 
     private void addMovable(Task task, View view) {

@@ -1,51 +1,39 @@
 package org.skep.scheduler.selection;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
-import org.skep.protocol.Driver;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
+import org.skep.protocol.Volume;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.store.View;
 import org.skep.store.placement.NodeFilter;
-import org.skep.store.placement.NodeRequirements;
 import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
+import org.skep.store.volume.VolumeUse;
 
 /** Schedules a replacement task on the node that holds the data of its local volumes. */
 public record VolumeAffinity(View view, NodeIndex index, RecentFailures failures) {
 
-    /**
-     * The values of the local driver's {@code type} option for volumes whose data is on the node. The option may be
-     * absent.
-     */
-    private static final Set<String> LOCAL_VOLUME_TYPES = Set.of("", "none");
-
     /** Returns whether the task mounts a named volume whose data stays on the node. */
     public boolean hasLocalData(Task task) {
-        return !task.getServiceId().isEmpty()
-                && task.getSpec().getContainer().getMountsList().stream().anyMatch(mount -> isLocalVolume(mount, view));
+        return !task.getServiceId().isEmpty() && localMounts(task).findAny().isPresent();
     }
 
-    public static boolean isLocalVolume(Mount mount, View view) {
-        return mount.getType() == Mount.Type.VOLUME
-                && !mount.getSource().isEmpty()
-                && NodeRequirements.volumeDriver(mount, view).equals(NodeRequirements.LOCAL_VOLUME_DRIVER)
-                && !isRemote(mount, view);
+    public List<Volume> localVolumes(Task task) {
+        return localMounts(task)
+                .flatMap(mount -> new VolumeUse(view).volume(task, mount).stream())
+                .toList();
     }
 
-    /** Returns whether the volume uses the local driver to mount remote storage, such as NFS. */
-    private static boolean isRemote(Mount mount, View view) {
-        Driver driver = view.volumes()
-                .named(mount.getSource())
-                .map(volume -> volume.getSpec().getDriver())
-                .orElse(mount.getVolumeOptions().getDriverConfig());
-        return !LOCAL_VOLUME_TYPES.contains(driver.getOptionsOrDefault("type", ""));
+    private Stream<Mount> localMounts(Task task) {
+        return VolumeUse.mounts(task.getSpec()).stream()
+                .filter(mount -> new VolumeUse(view).classify(task, mount).isLocal());
     }
 
     /**

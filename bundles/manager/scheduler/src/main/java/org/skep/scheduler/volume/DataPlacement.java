@@ -29,6 +29,7 @@ import org.skep.store.placement.NodeFilter;
 import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
 import org.skep.store.volume.DrainRules;
+import org.skep.store.volume.MountSources;
 import org.skep.store.volume.VolumeUse;
 
 /** Decides where a pending task must run, or why it must wait, because of the data in its volumes. */
@@ -85,14 +86,16 @@ public final class DataPlacement {
                         && (volume.getRestored() || !isFromEarlierVersion(volume)))) {
             return new Searching();
         }
-        List<Volume> own = singleSlotVolumesWithData(task);
+        List<Volume> own = ownVolumesWithData(task);
         if (own.isEmpty() && !restored.copies().isEmpty()) {
             return placeWithRestoredData(restored.copies(), requirements);
         }
         // After a restore of the swarm, the slot's last task may be older than the data on another node.
         boolean decided = own.stream().noneMatch(Volume::getUndecided);
-        Optional<String> previousNodeId =
-                affinity.findPreviousTask(task).map(Task::getNodeId).filter(id -> decided);
+        Optional<String> previousNodeId = affinity.findPreviousTask(task)
+                .map(Task::getNodeId)
+                .or(() -> new MountSources(view).lastNodeOfVolumes(task))
+                .filter(id -> decided);
         Optional<PlacementNode> previous = (decided && affinity.hasLocalData(task)
                         ? affinity.findPreviousNode(task, requirements)
                         : Optional.<PlacementNode>empty())
@@ -197,12 +200,9 @@ public final class DataPlacement {
         return VolumeLocations.policy(volume) == RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED;
     }
 
-    private List<Volume> singleSlotVolumesWithData(Task task) {
-        return VolumeUse.mounts(task.getSpec()).stream()
-                .filter(mount -> use.isSingleSlot(task, mount))
-                .flatMap(mount -> use.volume(task, mount).stream())
-                .filter(volume -> !VolumeLocations.current(volume).isEmpty() && !use.hasDataPerService(volume, task))
-                .distinct()
+    private List<Volume> ownVolumesWithData(Task task) {
+        return use.ownVolumes(task).stream()
+                .filter(volume -> !VolumeLocations.current(volume).isEmpty())
                 .toList();
     }
 
@@ -223,18 +223,18 @@ public final class DataPlacement {
                 && previousNodeId
                         .filter(id -> VolumeLocations.isCurrentOn(volume, id))
                         .isEmpty();
+        // A service can also begin to use a volume of which only another service has a copy on each node.
+        boolean hasNoOwner = nodes.size() > 1
+                && candidates(volume, previousNodeId).stream().allMatch(VolumeLocation::getPerNode)
+                && use.isUsedByOtherService(volume, task);
         return volume.getSpec().getRelocate() != RelocatePolicy.EMPTY
+                && !hasNoOwner
                 && !(isFromEarlierVersion(volume) && lost)
                 && !belongsToOtherService;
     }
 
-    /** If several nodes have current data, as after scaling down, the slot's data is on the node of its last task. */
     private static List<VolumeLocation> candidates(Volume volume, Optional<String> previousNodeId) {
-        return previousNodeId
-                .filter(id -> VolumeLocations.isCurrentOn(volume, id))
-                .flatMap(id -> VolumeLocations.find(volume, id))
-                .map(List::of)
-                .orElseGet(() -> VolumeLocations.current(volume));
+        return VolumeLocations.candidates(volume, previousNodeId.orElse(""));
     }
 
     private Decision placeWithData(
@@ -266,7 +266,10 @@ public final class DataPlacement {
                                     .map(VolumeLocations::nodeName)
                                     .sorted()
                                     .collect(Collectors.joining(", "))
-                            + "; choose the data with \"volume update " + name + " --use-node NODE\"",
+                            + "; choose the data with \"volume update " + name + " --use-node NODE\""
+                            + (use.isWrittenByOtherService(first, task)
+                                    ? ", or only this service's node with a constraint"
+                                    : ""),
                     "");
         }
         return complete.stream()
@@ -312,7 +315,7 @@ public final class DataPlacement {
         if (!requirements.spreadLabels().isEmpty()) {
             return Optional.empty();
         }
-        for (Volume volume : use.volumes(task)) {
+        for (Volume volume : affinity.localVolumes(task)) {
             Iterator<VolumeLocation> locations = untriedLocations.computeIfAbsent(
                     volume.getId(), id -> VolumeLocations.current(volume).iterator());
             while (locations.hasNext()) {
@@ -369,13 +372,11 @@ public final class DataPlacement {
 
     /** Returns the warning for an assigned task whose node lacks data that the slot used before; empty for none. */
     public static String warning(Task task, View view) {
-        VolumeUse use = new VolumeUse(view);
-        return VolumeUse.mounts(task.getSpec()).stream()
-                .filter(mount -> use.isSingleSlot(task, mount))
-                .flatMap(mount -> use.volume(task, mount).stream())
-                .flatMap(volume -> warning(volume, task).stream())
-                .distinct()
-                .collect(Collectors.joining("; "));
+        return new VolumeUse(view)
+                .ownVolumes(task).stream()
+                        .flatMap(volume -> warning(volume, task).stream())
+                        .distinct()
+                        .collect(Collectors.joining("; "));
     }
 
     private static Optional<String> warning(Volume volume, Task task) {

@@ -4,8 +4,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Ids;
@@ -25,10 +28,12 @@ import org.skep.protocol.volume.VolumeMove;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.store.Store;
 import org.skep.store.View;
+import org.skep.store.placement.MountSearch;
 import org.skep.store.placement.NodeFilter;
 import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
 import org.skep.store.volume.DrainRules;
+import org.skep.store.volume.MountSources;
 import org.skep.store.volume.VolumeIndexes;
 import org.skep.store.volume.VolumeLease;
 import org.skep.store.volume.VolumeUse;
@@ -43,11 +48,13 @@ public final class DrainMoves {
 
     private final Store store;
     private final NodeIndex index;
+    private final MountSearches searches;
     private final Instant now;
     private final List<String> reservations = new ArrayList<>();
     private boolean needsRetry;
 
-    public DrainMoves(Store store, NodeIndex index, Instant now) {
+    public DrainMoves(Store store, NodeIndex index, MountSearches searches, Instant now) {
+        this.searches = searches;
         this.store = store;
         this.index = index;
         this.now = now;
@@ -146,18 +153,40 @@ public final class DrainMoves {
                 .setFromNodeId(source.getId())
                 .setDrain(true)
                 .setError(last.getError());
-        Optional<String> obstacle = findVersionObstacle(source, view).or(() -> group.stream()
-                .filter(VolumeLocations::hasDriverData)
-                .findFirst()
-                .map(volume -> "a task also needs volume " + Names.of(volume) + ", whose data Skep cannot move"));
-        Optional<PlacementNode> destination =
-                obstacle.isEmpty() ? chooseDestination(group, tasks, view) : Optional.empty();
+        Map<Task, MountSearch> found = new HashMap<>();
+        List<Task> withSources = tasks.stream()
+                .filter(task -> !new MountSources(view).required(task).isEmpty())
+                .toList();
+        withSources.forEach(task -> searches.find(task, view).ifPresent(search -> found.put(task, search)));
+        if (found.size() < withSources.size()) {
+            return;
+        }
+        // A repeated drain must find a directory that the user has just copied.
+        withSources.forEach(searches::forget);
+        Function<PlacementNode, Optional<String>> missingSource = node -> withSources.stream()
+                .flatMap(task -> found.get(task).findMissing(view, task, node.nodeId()).stream()
+                        .map(missing -> new MountSources(view).explainMissing(task, missing)))
+                .findFirst();
+        Optional<String> obstacle = findVersionObstacle(source, view)
+                .or(() -> tasks.stream()
+                        .flatMap(task -> new DrainRules(view).findMoveObstacle(task, source.getId()).stream())
+                        .findFirst())
+                .or(() -> group.stream()
+                        .filter(VolumeLocations::hasDriverData)
+                        .findFirst()
+                        .map(volume ->
+                                "a task also needs volume " + Names.of(volume) + ", whose data Skep cannot move"));
+        List<PlacementNode> suitable = obstacle.isEmpty() ? destinations(group, tasks, view) : List.of();
+        Optional<PlacementNode> destination = suitable.stream()
+                .filter(node -> missingSource.apply(node).isEmpty())
+                .findFirst();
         if (destination.isPresent()) {
             write(group, move.setToNodeId(destination.get().nodeId()).build());
             reserve(tasks, destination.get().nodeId());
             return;
         }
-        String error = obstacle.orElse("no other node can take the task and its data");
+        String error = obstacle.or(() -> suitable.stream().findFirst().flatMap(missingSource))
+                .orElse("no other node can take the task and its data");
         if (!last.getError().equals(error)) {
             write(
                     group,
@@ -186,8 +215,8 @@ public final class DrainMoves {
         return node.getDescription().getFeatureLevel() >= FeatureLevel.VOLUME_DATA;
     }
 
-    /** Chooses the suitable node with the fewest tasks. After a failed move, all suitable nodes are tried in turn. */
-    private Optional<PlacementNode> chooseDestination(List<Volume> group, List<Task> tasks, View view) {
+    /** Returns the suitable nodes, those with the fewest tasks first. After a failed move, all are tried in turn. */
+    private List<PlacementNode> destinations(List<Volume> group, List<Task> tasks, View view) {
         VolumeMove last = group.get(0).getMove();
         Comparator<PlacementNode> order = last.getDrain()
                         && last.getPhase() == VolumeMove.Phase.FAILED
@@ -200,7 +229,7 @@ public final class DrainMoves {
                     .map(task -> TaskRequirements.of(new VolumeUse(view).replacement(task), view))
                     .toList();
         } catch (InvalidConstraintException e) {
-            return Optional.empty();
+            return List.of();
         }
         return index.all().stream()
                 .filter(node -> canMove(node.node()))
@@ -209,7 +238,8 @@ public final class DrainMoves {
                 .filter(node -> group.stream()
                         .noneMatch(volume -> VolumeLocations.mustKeepData(volume, node.nodeId())
                                 || VolumeLocations.hasKeptExternalData(volume, node.nodeId())))
-                .min(order.thenComparing(PlacementNode::nodeId));
+                .sorted(order.thenComparing(PlacementNode::nodeId))
+                .toList();
     }
 
     private static List<Task> activeTasks(List<Volume> volumes, View view) {

@@ -26,10 +26,11 @@ import org.skep.store.Store;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
+import org.skep.store.volume.MountSources;
 import org.skep.store.volume.VolumeUse;
 
 /**
- * Records the node of a started task as a location of the task's volumes, and creates the volumes of templated mounts.
+ * Records the node of a started task as a location of the task's volumes and sources, and creates the volumes of templated mounts.
  * This runs on the scheduler's thread, so that no task is placed before the data of earlier tasks is recorded.
  */
 public final class VolumeRecorder {
@@ -48,6 +49,7 @@ public final class VolumeRecorder {
 
     private final Store store;
     private final List<Entry> entries = new ArrayList<>();
+    private final List<Task> startedTasks = new ArrayList<>();
 
     public VolumeRecorder(Store store) {
         this.store = store;
@@ -87,10 +89,22 @@ public final class VolumeRecorder {
     }
 
     private void add(Task task, Event event) {
+        // A late report must not take a source from a replacement.
+        if (task.getSpec().getContainer().getMountsCount() > 0
+                && (event == Event.STARTED
+                        || event == Event.FOUND_RUNNING
+                        || event == Event.STARTED_LATE && isLastOfSlot(task))) {
+            startedTasks.add(task);
+        }
         VolumeUse.mounts(task.getSpec()).stream()
                 .filter(mount -> event != Event.PENDING
                         || VolumeUse.isTemplate(mount) && task.getNodeId().isEmpty())
                 .forEach(mount -> entries.add(new Entry(task, mount, event)));
+    }
+
+    private boolean isLastOfSlot(Task task) {
+        return store.view().tasks().inSlot(task.getServiceId(), task.getSlot()).stream()
+                .noneMatch(other -> VolumeUse.isActive(other) && hasStarted(other));
     }
 
     /** Writes what the tasks have shown since the last call. */
@@ -100,6 +114,13 @@ public final class VolumeRecorder {
             entries.clear();
             Batches.update(store, all, VolumeRecorder::write);
         }
+        List<Task> unrecorded = startedTasks.stream()
+                .filter(task -> new MountSources(store.view()).withStart(task).isPresent())
+                .toList();
+        startedTasks.clear();
+        Batches.update(store, unrecorded, (tx, task) -> new MountSources(tx)
+                .withStart(task)
+                .ifPresent(tx::update));
     }
 
     private static void write(Transaction tx, Entry entry) {
@@ -171,16 +192,28 @@ public final class VolumeRecorder {
         if (entry.event() == Event.PENDING
                 || node.isEmpty()
                 || !isRecorded(volume.getSpec().getDriver(), task, use.view())
-                || VolumeLocations.isCurrentOn(volume, task.getNodeId())
+                || VolumeLocations.hasEngineDriver(volume)
+                || entry.mount().getReadonly() && use.isWrittenByOtherService(volume, task)
                 || hasMovedAwayFrom(task, volume, use.view())) {
             return volume;
         }
+        boolean singleSlot = use.isSingleSlot(task, entry.mount());
+        if (VolumeLocations.isCurrentOn(volume, task.getNodeId())) {
+            VolumeLocation location =
+                    VolumeLocations.find(volume, task.getNodeId()).orElseThrow();
+            return singleSlot && location.getPerNode()
+                    ? VolumeLocations.with(
+                            volume, location.toBuilder().clearPerNode().build())
+                    : volume;
+        }
         // Earlier versions may have left a running task on each of several nodes.
-        boolean exclusive = entry.event() != Event.FOUND_RUNNING
-                && use.isSingleSlot(task, entry.mount())
-                && !use.isUsedByOtherService(volume, task);
-        if (!exclusive) {
-            return VolumeLocations.with(volume, node.get(), VolumeLocation.State.CURRENT);
+        if (entry.event() == Event.FOUND_RUNNING || !singleSlot || use.isWrittenByOtherService(volume, task)) {
+            Volume changed = VolumeLocations.with(volume, node.get(), VolumeLocation.State.CURRENT);
+            return VolumeLocations.with(
+                    changed,
+                    VolumeLocations.find(changed, task.getNodeId()).orElseThrow().toBuilder()
+                            .setPerNode(!singleSlot)
+                            .build());
         }
         return entry.event() == Event.STARTED_LATE && volume.getLocationsCount() > 0
                 ? VolumeLocations.with(volume, node.get(), VolumeLocation.State.OUTDATED)

@@ -14,6 +14,7 @@ import org.skep.api.runtime.RuntimeVolume;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskExit;
+import org.skep.api.runtime.TaskMount;
 import org.skep.api.runtime.TaskRuntimeStatus;
 
 /** One task on a {@link SimulatedEngine}. The tag of the image selects the program's behavior. */
@@ -30,6 +31,7 @@ public final class Container implements TaskController {
     private final CompletableFuture<TaskExit> exit = new CompletableFuture<>();
     private boolean started;
     private Optional<Instant> healthyAt = Optional.empty();
+    private Optional<Instant> stoppedAt = Optional.empty();
 
     Container(TaskDescription task, Host host) {
         this.task = task;
@@ -64,6 +66,10 @@ public final class Container implements TaskController {
                 .toList();
     }
 
+    public static String source(TaskMount mount) {
+        return mount.volume().map(RuntimeVolume::name).orElse(mount.source());
+    }
+
     private boolean behaves(String tag) {
         return image().contains(":" + tag)
                 || image().contains(":mixed")
@@ -84,7 +90,15 @@ public final class Container implements TaskController {
     @Override
     public void prepare() {
         host.engine.pullIfMissing(image(), "");
-        volumes().forEach(host.volumes::open);
+        for (TaskMount mount : task.container().mounts()) {
+            if (mount.volume().isPresent()) {
+                host.open(source(mount));
+            } else if (!mount.binding().createSource()
+                    && host.read(mount.source()).isEmpty()) {
+                throw SkepException.user(
+                        "BIND_SOURCE_MISSING", "bind source path does not exist: " + mount.source(), "");
+            }
+        }
     }
 
     @Override
@@ -92,6 +106,7 @@ public final class Container implements TaskController {
         if (started || exit.isDone()) {
             return;
         }
+        task.container().mounts().forEach(mount -> host.open(source(mount)));
         healthyAt = healthyAt.or(() -> Optional.of(host.time.now().plusSeconds(pick(host.maxStartSeconds + 1))));
         if (host.time.now().isBefore(healthyAt.orElseThrow())) {
             throw SkepException.state(RuntimeDriver.UNAVAILABLE, "the program is starting", "");
@@ -107,7 +122,7 @@ public final class Container implements TaskController {
         }
         started = true;
         host.observer.started(this);
-        volumes().forEach(volume -> host.dataObserver.mounted(this, volume, host.volumes.open(volume)));
+        task.container().mounts().forEach(mount -> host.dataObserver.mounted(this, mount, host.open(source(mount))));
         if (behaves("brief")) {
             host.time.after(1, () -> {
                 host.observer.crashed(this);
@@ -127,16 +142,20 @@ public final class Container implements TaskController {
     /** Every program exits with 0 on SIGTERM. */
     @Override
     public void stop() {
+        stoppedAt = stoppedAt.or(() -> Optional.of(host.time.now().plusSeconds(host.stopSeconds)));
+        if (isWorking() && host.time.now().isBefore(stoppedAt.orElseThrow())) {
+            throw SkepException.state(RuntimeDriver.UNAVAILABLE, "the program is stopping", "");
+        }
+        kill();
+    }
+
+    @Override
+    public void kill() {
         boolean wasWorking = isWorking();
         end(0);
         if (wasWorking) {
             host.observer.stopped(this);
         }
-    }
-
-    @Override
-    public void kill() {
-        stop();
     }
 
     @Override

@@ -1,8 +1,10 @@
 package org.skep.simulation.host;
 
+import org.skep.api.runtime.TaskMount;
+
 /** Receives what happens to the data on the hosts and in the {@link BackupRepository}. */
 public interface DataObserver {
-    void mounted(Container container, String volume, Data data);
+    void mounted(Container container, TaskMount mount, Data data);
 
     default void restored(String volume, Data data) {}
 

@@ -2,6 +2,7 @@ package org.skep.simulation.host;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,16 +23,24 @@ import org.skep.volume.local.LocalVolumeDriver;
 /** A worker's machine, with the faults that a run can give the machine. */
 public final class Host {
 
-    static final long NANO_CPUS = 4_000_000_000L;
-    static final long MEMORY_BYTES = 4L << 30;
+    public static final String SHARED_PATH = "/mnt/";
+    public static final long NANO_CPUS = 4_000_000_000L;
+    public static final long MEMORY_BYTES = 4L << 30;
 
     public final String name;
+    public final int gpus;
     public final SimulatedVolumes volumes;
     public final Set<String> failingServices = new HashSet<>();
+    /** The host's own directories, by path. */
+    public final Map<String, Data> directories = new HashMap<>();
+    /** The directories below {@link #SHARED_PATH} and the volumes of the engine's plug-in, which all hosts share. */
+    public Map<String, Data> sharedStorage = new HashMap<>();
+
     public boolean reachesRegistry = true;
     public String nodeId = "";
     public int boots;
     public int maxStartSeconds;
+    public int stopSeconds;
     public DataObserver dataObserver;
     public boolean losesNetworkAtBoot;
     public boolean networkBroken;
@@ -41,7 +50,6 @@ public final class Host {
     final SimulatedEngine engine = new SimulatedEngine(this);
     Optional<TaskAgent> agent = Optional.empty();
 
-    private final int gpus;
     private final NodeConfig config;
     private final DriverRegistry drivers;
     private Optional<Dispatcher> leader = Optional.empty();
@@ -70,6 +78,29 @@ public final class Host {
 
     public List<Container> working() {
         return engine.containers.values().stream().filter(Container::isWorking).toList();
+    }
+
+    /** @param source a path, or the name of a volume */
+    public Optional<Data> read(String source) {
+        return storage(source).map(all -> all.get(source)).or(() -> volumes.read(source));
+    }
+
+    public void write(String source, Data data) {
+        storage(source).ifPresentOrElse(all -> all.put(source, data), () -> volumes.write(source, data));
+    }
+
+    /** Creates a missing source, as the start of a container does. */
+    public Data open(String source) {
+        if (read(source).isEmpty()) {
+            write(source, Data.empty());
+        }
+        return read(source).orElseThrow();
+    }
+
+    private Optional<Map<String, Data>> storage(String source) {
+        return source.startsWith(SHARED_PATH) || volumes.ofPlugin.contains(source)
+                ? Optional.of(sharedStorage)
+                : Optional.of(directories).filter(any -> source.startsWith("/"));
     }
 
     MarkerFile marker(String volume) throws InterruptedException {

@@ -42,7 +42,7 @@ final class SimulatedEngine implements RuntimeDriver, NodeRuntime {
     public void retain(Set<String> taskIds) {
         containers.values().stream()
                 .filter(container -> !taskIds.contains(container.task.id()))
-                .forEach(Container::stop);
+                .forEach(Container::kill);
         containers.keySet().retainAll(taskIds);
     }
 

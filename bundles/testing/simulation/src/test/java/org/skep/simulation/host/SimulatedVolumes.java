@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.skep.api.file.DirectoryTree;
+import org.skep.api.runtime.PathStatus;
 import org.skep.api.runtime.RuntimeVolume;
 import org.skep.api.runtime.RuntimeVolumes;
 
@@ -18,6 +19,8 @@ import org.skep.api.runtime.RuntimeVolumes;
 public final class SimulatedVolumes implements RuntimeVolumes {
     /** The names of the volumes that Skep did not create. */
     public final Set<String> external = new HashSet<>();
+    /** The names of the volumes that a plug-in of the engine keeps on shared storage. */
+    public final Set<String> ofPlugin = new HashSet<>();
     /** The snapshots that a restore has downloaded and not cleaned up, by the volume's name. */
     public final Map<String, Data> downloaded = new HashMap<>();
 
@@ -72,7 +75,17 @@ public final class SimulatedVolumes implements RuntimeVolumes {
 
     @Override
     public Optional<RuntimeVolumes.Stored> find(String name) {
+        if (ofPlugin.contains(name)) {
+            return Optional.of(new RuntimeVolumes.Stored(Optional.empty(), true, "plugin", Map.of()));
+        }
         return read(name).map(data -> new RuntimeVolumes.Stored(Optional.of(directory(name)), external.contains(name)));
+    }
+
+    @Override
+    public PathStatus findPath(Path path) {
+        return host.read(path.toString())
+                .map(data -> data.writes().isEmpty() ? PathStatus.EMPTY : PathStatus.PRESENT)
+                .orElse(PathStatus.MISSING);
     }
 
     @Override

@@ -162,7 +162,7 @@ public final class SimulatedManager implements AutoCloseable {
                 start(Lifecycle.create(LeaderDispatcher.class, store, loops, MEMBERSHIP, Optional.of(probe)));
         start(new Orchestrator(store, loops, requests));
         start(new Allocator(store, loops));
-        Lifecycle.call(control.rebalancing(), "bind", start(new Scheduler(store, loops)));
+        Lifecycle.call(control.rebalancing(), "bind", start(new Scheduler(store, loops, requests)));
         start(new VolumeController(store, loops, requests));
         start(new ReleaseReconciler(store, control.stacks(), loops));
         start(new MoveController(store, loops, requests), ComponentConstants.DEACTIVATION_REASON_REFERENCE);

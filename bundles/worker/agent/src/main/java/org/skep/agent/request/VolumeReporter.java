@@ -2,6 +2,7 @@ package org.skep.agent.request;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,12 @@ public record VolumeReporter(TaskAttachments attachments) {
                     measure(name, data);
                 }
                 report.putVolumes(name, data.build());
+            }
+            for (String path : query.getPathsList()) {
+                // With the lock, a file system that hangs blocks only one thread, however often the leader asks.
+                report.putPaths(path, attachments.withUsers(path, none -> attachments
+                        .volumes()
+                        .describe(Path.of(path))));
             }
         } catch (RuntimeException | LinkageError e) {
             LOG.debug("cannot report on volumes", e);

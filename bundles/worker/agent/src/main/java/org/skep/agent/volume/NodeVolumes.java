@@ -14,11 +14,13 @@ import org.skep.agent.support.DependencyUnavailableException;
 import org.skep.agent.support.DriverRegistry;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
+import org.skep.api.runtime.PathStatus;
 import org.skep.api.runtime.RuntimeVolume;
 import org.skep.api.runtime.RuntimeVolumes;
 import org.skep.api.volume.VolumeDescription;
 import org.skep.api.volume.VolumeDriver;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeDataOrBuilder;
 
@@ -94,13 +96,25 @@ public record NodeVolumes(DriverRegistry drivers) {
                     .ifPresent(unused -> data.setUnusedDirectory(unused.toString()));
         } else if (stored.isPresent()) {
             data.setDirectory(engineDirectory.map(Path::toString).orElse(""))
-                    .setHasContent(engineDirectory.map(this::engineHasContent).orElse(true));
+                    .setHasContent(engineDirectory.map(this::engineHasContent).orElse(true))
+                    .setDriver(stored.get().driver())
+                    .putAllDriverOptions(stored.get().options());
         }
         if (!data.getDirectory().isEmpty()) {
             data.setDirectoryId(directoryId(Path.of(data.getDirectory())));
         }
         withMarker(name, data, file -> data.setMarker(file.read()));
         return data.build();
+    }
+
+    /** Reports on the source of a bind mount. */
+    public HostPathState describe(Path path) throws InterruptedException {
+        Optional<RuntimeVolumes> engine = engine();
+        return switch (engine.isPresent() ? engine.get().findPath(path) : PathStatus.of(path)) {
+            case MISSING -> HostPathState.PATH_MISSING;
+            case EMPTY -> HostPathState.PATH_EMPTY;
+            case PRESENT -> HostPathState.PATH_PRESENT;
+        };
     }
 
     private interface MarkerAction {

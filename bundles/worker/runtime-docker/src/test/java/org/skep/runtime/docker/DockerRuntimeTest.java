@@ -39,10 +39,12 @@ import org.skep.api.runtime.HealthCheck;
 import org.skep.api.runtime.LogOptions;
 import org.skep.api.runtime.LogSink;
 import org.skep.api.runtime.NetworkConnection;
+import org.skep.api.runtime.PathStatus;
 import org.skep.api.runtime.ProcessTable;
 import org.skep.api.runtime.PublishedPort;
 import org.skep.api.runtime.ResourceLimits;
 import org.skep.api.runtime.RuntimeDriver;
+import org.skep.api.runtime.RuntimeVolumes;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskExit;
@@ -102,6 +104,19 @@ class DockerRuntimeTest {
                 .isInstanceOf(SkepException.class)
                 .hasMessageContaining("No Image!")
                 .hasMessageNotContaining("\n");
+    }
+
+    @Test
+    void findsPathsOfTheEnginesHost() throws Exception {
+        RuntimeVolumes volumes = runtime.volumes().orElseThrow();
+        Path subdirectory = Files.createDirectory(directory.resolve("sub"));
+
+        assertThat(volumes.findPath(directory.resolve("missing"))).isEqualTo(PathStatus.MISSING);
+        assertThat(directory.resolve("missing")).doesNotExist();
+        assertThat(volumes.findPath(directory)).isEqualTo(PathStatus.EMPTY);
+        Path file = Files.writeString(subdirectory.resolve("file"), "");
+        assertThat(volumes.findPath(directory)).isEqualTo(PathStatus.PRESENT);
+        assertThat(volumes.findPath(file)).isEqualTo(PathStatus.PRESENT);
     }
 
     @Test

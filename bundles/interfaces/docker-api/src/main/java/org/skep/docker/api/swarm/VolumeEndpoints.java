@@ -30,6 +30,7 @@ import org.skep.docker.json.VolumeTree;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.control.RemoveVolumeRequest;
 import org.skep.protocol.control.VolumeRemoval;
@@ -83,7 +84,7 @@ public record VolumeEndpoints(
 
     private static boolean matches(Filters filters, Volume volume, Set<String> namesUsedByServices) {
         return filters.matchesRegex("name", name(volume))
-                && filters.matchesAny("driver", volume.getSpec().getDriver().getName()::equals)
+                && filters.matchesAny("driver", VolumeLocations.driver(volume).getName()::equals)
                 && filters.matchesFlag("dangling", !namesUsedByServices.contains(name(volume)))
                 && filters.matchesLabels(
                         "label", volume.getSpec().getAnnotations().getLabelsMap());

@@ -98,7 +98,11 @@ public final class NodeOperations implements ControlMethods {
         api.addUnary(ControlGrpc.getPlanDrainMethod(), call -> {
             View view = store.unfilteredView();
             return InterruptionPlan.newBuilder()
-                    .addAllLines(new DrainPlan(view, findByNameOrId(view, call.getReference()), /* moveVolumes= */ true)
+                    .addAllLines(new DrainPlan(
+                                    view,
+                                    Optional.of(store.broker()),
+                                    findByNameOrId(view, call.getReference()),
+                                    /* moveVolumes= */ true)
                             .run())
                     .build();
         });

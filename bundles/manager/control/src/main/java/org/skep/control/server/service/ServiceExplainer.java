@@ -150,7 +150,7 @@ final class ServiceExplainer {
         if (!task.getVolumeWarning().isEmpty()) {
             lines.add("WARNING: " + task.getVolumeWarning());
         }
-        for (Volume volume : new VolumeUse(view).singleSlotVolumes(task, task.getNodeId())) {
+        for (Volume volume : new VolumeUse(view).ownVolumes(task, task.getNodeId())) {
             String name = Names.of(volume);
             lines.add("runs on the node with the data of volume " + name);
             VolumeLocations.inState(volume, VolumeLocation.State.OUTDATED).stream()

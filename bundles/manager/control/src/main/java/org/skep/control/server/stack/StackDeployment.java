@@ -53,6 +53,7 @@ import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
+import org.skep.store.volume.MountSources;
 
 /** Creates and updates the objects of a stack within one transaction. */
 public final class StackDeployment {
@@ -105,6 +106,7 @@ public final class StackDeployment {
     List<StackChange> apply(
             Consumer<StackDeployment> prepared, StackSpec spec, Predicate<StackObjects.Key> removed, Mode mode) {
         StackPruner pruner = new StackPruner(members, tx, this::addChange);
+        List<Service> before = members.services();
         pruner.pruneServices(removed);
         prepared.accept(this);
         deployContents(spec, mode);
@@ -112,7 +114,7 @@ public final class StackDeployment {
             changes.replaceAll(this::withRevertWarning);
         }
         deployServices(spec.getServicesList(), mode);
-
+        MountSources.inherit(tx, before, members.services());
         pruner.pruneUnused(removed);
         return changes();
     }

@@ -36,6 +36,7 @@ import org.skep.control.server.volume.VolumeOperations;
 import org.skep.control.support.ControlErrors;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
+import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.control.ControlGrpc;
@@ -132,15 +133,18 @@ public final class StackOperations implements ControlMethods {
     }
 
     public List<StackChange> deploy(DeployRequest request, boolean dryRun) {
+        return write(request, dryRun).changes();
+    }
+
+    private ReplacedServices write(DeployRequest request, boolean dryRun) {
         String stack = request.stack();
         StackSpec spec = request.spec();
         StackValidator.check(stack, spec);
         Predicate<Key> dropped = request.prune() ? droppedBy(stack, spec) : key -> false;
         extensions.validate(store, spec.getServicesList(), isRemoved(stack, dropped), StackObjects.secretData(spec));
         extensions.secrets().checkContent(store.localView(), spec.getServicesList(), StackObjects.secretData(spec));
-        if (!dryRun) {
-            new ReplacementImages(store, store.localView())
-                    .check(stack, spec, isRemoved(stack, dropped), () -> deploy(request, true));
+        if (!dryRun && removesServices(stack, spec, dropped)) {
+            write(request, true).checkNodes(store);
         }
         Predicate<Key> pruned = unlessPluginsUse(stack, spec, dropped);
         Consumer<StackDeployment> prepared = prepare(spec, /* rollback= */ false);
@@ -159,6 +163,7 @@ public final class StackOperations implements ControlMethods {
                             .map(service -> StackImagePinning.keepResolvedImage(tx, service))
                             .toList())
                     .build();
+            List<Service> before = new StackMembers(stack, tx).services();
             List<StackChange> changes = new StackDeployment(stack, tx, serviceWriter, request.by())
                     .apply(
                             prepared,
@@ -172,8 +177,24 @@ public final class StackOperations implements ControlMethods {
             StackSpec files = coversWholeStack ? deployed : new StackRevisionBuilder(members).build(deployed);
             StackValidator.checkSize(stack, files);
             release.deploy(revision(files, request.by(), request.commit()), changes);
-            return changes;
+            return new ReplacedServices(stack, before, tx, changes)
+                    .checkState(
+                            /* rollback= */ false,
+                            /* automatic= */ false,
+                            serviceWriter.clock().instant());
         });
+    }
+
+    /** A service with a new mode is removed and created again. */
+    private boolean removesServices(String stack, StackSpec written, Predicate<Key> removed) {
+        return new StackMembers(stack, store.localView())
+                .services().stream()
+                        .anyMatch(old -> removed.test(Key.service(Names.of(old)))
+                                || written.getServicesList().stream()
+                                        .anyMatch(spec ->
+                                                spec.getAnnotations().getName().equals(Names.of(old))
+                                                        && spec.getModeCase()
+                                                                != old.getSpec().getModeCase()));
     }
 
     /** Selects the objects that the files lack. A secret or config that no deploy created may have no other copy. */
@@ -244,16 +265,13 @@ public final class StackOperations implements ControlMethods {
         LaterUpdates later = force || number != 0 ? LaterUpdates.UNDO : LaterUpdates.REFUSE;
         if (!dryRun) {
             RollbackPlan plan = RollbackPlan.of(store.unfilteredView(), stack, number, later);
-            new ReplacementImages(store, store.localView())
-                    .check(
-                            stack,
-                            plan.written(),
-                            isRemoved(stack, plan.removed()::contains),
-                            () -> rollback(stack, number, force, by, true));
+            if (removesServices(stack, plan.written(), plan.removed()::contains)) {
+                rollback(stack, number, later, by, true, tx -> {}).checkNodes(store);
+            }
         }
         for (int attempt = 1; ; attempt++) {
             try {
-                return rollback(stack, number, later, by, dryRun, tx -> {});
+                return rollback(stack, number, later, by, dryRun, tx -> {}).changes();
             } catch (SkepException e) {
                 if (!e.code().equals(ErrorCodes.OUT_OF_SEQUENCE) || attempt == MAX_ATTEMPTS) {
                     throw e;
@@ -263,7 +281,7 @@ public final class StackOperations implements ControlMethods {
     }
 
     /** @param firstChange runs in the same transaction */
-    List<StackChange> rollback(
+    ReplacedServices rollback(
             String stack,
             long number,
             LaterUpdates later,
@@ -290,12 +308,18 @@ public final class StackOperations implements ControlMethods {
             firstChange.accept(tx);
             ReleaseWriter release =
                     new ReleaseWriter(stack, tx, serviceWriter.clock().instant());
+            List<Service> before = new StackMembers(stack, tx).services();
             List<StackChange> changes = new StackDeployment(stack, tx, serviceWriter, by, plan.completedJobs())
                     .apply(prepared, spec, removed, Mode.ROLLBACK);
             release.rollBack(revision(plan.files(), by, plan.commit()).setRollbackTo(plan.revision()), changes);
-            return Stream.of(changes, plan.notes(), restorable.warnings())
+            List<StackChange> all = Stream.of(changes, plan.notes(), restorable.warnings())
                     .flatMap(List::stream)
                     .toList();
+            return new ReplacedServices(stack, before, tx, all)
+                    .checkState(
+                            /* rollback= */ true,
+                            by.equals(Revisions.SWARM),
+                            serviceWriter.clock().instant());
         });
     }
 
@@ -317,8 +341,7 @@ public final class StackOperations implements ControlMethods {
                     isRemoved(saved.stack(), all -> true),
                     StackObjects.secretData(spec));
             if (!dryRun) {
-                new ReplacementImages(store, store.localView())
-                        .checkRestore(saved.stack(), () -> restore(saved, by, true, lastChange));
+                ReplacedServices.checkRestore(store, saved.stack(), () -> restore(saved, by, true, lastChange));
             }
         }
         Consumer<StackDeployment> prepared = prepare(spec, /* rollback= */ true);

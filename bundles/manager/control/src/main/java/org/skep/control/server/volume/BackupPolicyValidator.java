@@ -67,7 +67,7 @@ public final class BackupPolicyValidator {
     }
 
     public static void requireTracked(Volume volume) {
-        if (!VolumeLocations.isTracked(volume)) {
+        if (!VolumeLocations.isTracked(volume.getSpec().getDriver())) {
             throw invalid(
                     "volume " + Names.of(volume)
                             + " cannot be backed up or restored: it does not use the local driver without options",

@@ -34,6 +34,8 @@ public final class UnusedDataCheck implements SwarmCheck {
         return view.volumes().all().stream()
                 .flatMap(volume -> VolumeLocations.inState(volume, VolumeLocation.State.OUTDATED).stream()
                         .filter(copy -> view.nodes().get(copy.getNodeId()).isPresent())
+                        // Several nodes may mount the same data from a device or a plug-in.
+                        .filter(copy -> copy.getData().getDriver().isEmpty())
                         .map(copy -> finding(Names.of(volume), VolumeLocations.nodeName(copy))))
                 .toList();
     }

@@ -1,5 +1,7 @@
 package org.skep.control.server.volume;
 
+import java.time.Instant;
+import java.util.List;
 import org.skep.api.SkepException;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -10,6 +12,8 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.store.View;
+import org.skep.store.placement.ReplacementCheck;
+import org.skep.store.placement.VolumeReplacement;
 import org.skep.store.volume.VolumeUse;
 
 /** Checks that a volume's data can change its node. */
@@ -26,9 +30,10 @@ public record VolumeMoveValidator(View view) {
     /** Running tasks must not stop for an operation after which their replacements could not start. */
     public void requireTasksCanRun(Volume volume, Node node) {
         requireAvailable(node);
-        new VolumeRestart(view, volume, node)
-                .requireReplacements(new VolumeUse(view)
-                        .tasks(volume).stream().filter(VolumeUse::isActive).toList());
+        List<Task> tasks = new VolumeUse(view)
+                .tasks(volume).stream().filter(VolumeUse::isActive).toList();
+        VolumeRestart.requireNotBlocked(
+                ReplacementCheck.withoutRequests().evaluate(new VolumeReplacement(view, tasks, node), Instant.now()));
     }
 
     /** Like {@link #requireTasksCanRun}, but only if the data changes its node while a task runs elsewhere. */

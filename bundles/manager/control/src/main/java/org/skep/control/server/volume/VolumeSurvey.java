@@ -65,7 +65,10 @@ public final class VolumeSurvey {
                     return true;
                 }
                 VolumeData data = query(node.get(), volume, true);
-
+                // An engine does not find the volumes of a plug-in that fails.
+                if (!data.getExists() && !location.getData().getDriver().isEmpty()) {
+                    return true;
+                }
                 change(
                         volume,
                         location,
@@ -110,13 +113,13 @@ public final class VolumeSurvey {
                 .filter(found -> found.getDescription().getHostname().equalsIgnoreCase(location.getHostname())
                         && VolumeNodes.isReady(found))
                 .filter(found -> Times.instant(found.getMeta().getCreatedAt()).isAfter(earliestJoin))
-                .filter(found -> VolumeLocations.find(volume, found.getId()).isEmpty())
+                .filter(found -> !hasOwnedCopy(volume, found))
                 .findFirst();
         if (node.isPresent() && isSameVolume(location, query(node.get(), volume, false))) {
             change(
                     volume,
                     location,
-                    stored -> VolumeLocations.find(stored, node.get().getId()).isPresent()
+                    stored -> hasOwnedCopy(stored, node.get())
                             ? stored
                             : VolumeLocations.with(
                                     VolumeLocations.without(stored, location.getNodeId()),
@@ -124,6 +127,13 @@ public final class VolumeSurvey {
                                             .setNodeId(node.get().getId())
                                             .build()));
         }
+    }
+
+    /** A global service mounts the volume on the new node at once. */
+    private static boolean hasOwnedCopy(Volume volume, Node node) {
+        return VolumeLocations.find(volume, node.getId())
+                .filter(copy -> !copy.getPerNode())
+                .isPresent();
     }
 
     /** An empty volume on another host with the same name must not replace the data. */

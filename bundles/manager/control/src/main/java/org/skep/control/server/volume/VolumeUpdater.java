@@ -25,8 +25,9 @@ import org.skep.store.volume.VolumeUse;
 /** Applies {@code volume update}. */
 record VolumeUpdater(ManagerStore store) {
     void update(Volume volume, UpdateVolumeRequest request) {
-        if (!VolumeLocations.hasDriverData(volume)
-                || request.getRelocate() != RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED) {
+        if (!VolumeLocations.hasEngineDriver(volume)
+                && (!VolumeLocations.hasDriverData(volume)
+                        || request.getRelocate() != RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED)) {
             VolumeMoveValidator.requireTracked(volume);
         }
         if (request.getRelocate() == RelocatePolicy.UNRECOGNIZED) {
@@ -57,6 +58,11 @@ record VolumeUpdater(ManagerStore store) {
                 new VolumeUse(view)
                         .liveTasks(volume).stream()
                                 .filter(VolumeUse::isActive)
+                                // The tasks of other services may run on their own copies, or on empty ones.
+                                .filter(task -> VolumeLocations.candidates(volume, "").stream()
+                                                .anyMatch(
+                                                        copy -> copy.getNodeId().equals(task.getNodeId()))
+                                        || !new VolumeUse(view).isWrittenByOtherService(volume, task))
                                 // A task that has not started may be about to be rejected because the data is missing.
                                 .filter(task -> task.getStatus().getState().getNumber() >= TaskState.STARTING_VALUE)
                                 .map(TaskNames::of)

@@ -1,7 +1,10 @@
 package org.skep.runtime.docker.container;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.exception.BadRequestException;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
@@ -19,8 +22,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ContainerLabels;
+import org.skep.api.runtime.PathStatus;
 import org.skep.api.runtime.RuntimeVolume;
 import org.skep.api.runtime.RuntimeVolumes;
 import org.skep.runtime.docker.client.EngineErrors;
@@ -38,6 +44,7 @@ public record EngineVolumes(EngineGateway engine, Function<Callable<List<String>
     /** Engine 26.0. Older engines silently ignore the subpath. */
     static final String SUBPATH_API = "1.45";
 
+    private static final String NO_SUCH_IMAGE = "sha256:" + "0".repeat(64);
     private static final String DEFAULT_TAG = ":latest";
     private static final Duration CONTAINER_REMOVAL_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -85,9 +92,45 @@ public record EngineVolumes(EngineGateway engine, Function<Callable<List<String>
         boolean local = volume.path("Driver").asText().equals(LOCAL_DRIVER);
         boolean plain = local && !volume.path("Options").has("device");
         // The engine also labels a plug-in's volume that existed before, so the label proves nothing there.
-        return new Stored(
-                plain ? Optional.of(Path.of(volume.path("Mountpoint").asText())) : Optional.empty(),
-                !(local && volume.path("Labels").has(OwnerLabels.VOLUME)));
+        boolean external = !(local && volume.path("Labels").has(OwnerLabels.VOLUME));
+        if (plain) {
+            return new Stored(Optional.of(Path.of(volume.path("Mountpoint").asText())), external);
+        }
+        // Other options can contain passwords.
+        Map<String, String> options = Stream.of("type", "device")
+                .filter(key -> local && volume.path("Options").has(key))
+                .collect(Collectors.toMap(
+                        key -> key, key -> volume.path("Options").path(key).asText()));
+        return new Stored(Optional.empty(), external, volume.path("Driver").asText(), options);
+    }
+
+    /**
+     * A daemon in a container does not see the host's paths, and the engine has no request for a path. The engine
+     * checks the mounts of a new container before the image, so this request creates nothing.
+     */
+    @Override
+    public PathStatus findPath(Path path) throws InterruptedException {
+        ObjectNode request = JsonNodeFactory.instance.objectNode().put("Image", NO_SUCH_IMAGE);
+        request.putObject("HostConfig")
+                .putArray("Mounts")
+                .addObject()
+                .put("Type", "bind")
+                .put("Source", path.toString())
+                .put("Target", "/source");
+        boolean exists = call("check the path " + path, client -> {
+            try {
+                engine.raw().post("/containers/create", request);
+                return true;
+            } catch (NotFoundException e) {
+                return true;
+            } catch (BadRequestException e) {
+                return false;
+            }
+        });
+        if (!exists) {
+            return PathStatus.MISSING;
+        }
+        return PathStatus.of(path) == PathStatus.EMPTY ? PathStatus.EMPTY : PathStatus.PRESENT;
     }
 
     @Override

@@ -1,0 +1,219 @@
+package org.skep.store.placement;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.skep.protocol.ContainerSpec;
+import org.skep.protocol.Names;
+import org.skep.protocol.Node;
+import org.skep.protocol.PreStartSpecs;
+import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskSpec;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.placement.BindMounts;
+import org.skep.protocol.placement.Outdated;
+import org.skep.store.View;
+import org.skep.store.placement.Verdict.Cause;
+import org.skep.store.volume.VolumeUse;
+
+/**
+ * The tasks of services that a deploy or a rollback removes, and creates again with another name or mode. Such tasks
+ * have no rolling update, and all stop at once. The view is the state after the change.
+ */
+public final class ServiceReplacement extends Replacement {
+
+    private final Map<String, Service> predecessors;
+    private final boolean checksDependencies;
+
+    private ServiceReplacement(
+            View view, List<Group> groups, Map<String, Service> predecessors, boolean checksDependencies) {
+        super(view, groups, Optional.empty());
+        this.predecessors = predecessors;
+        this.checksDependencies = checksDependencies;
+    }
+
+    /** @param before the stack's services before the change */
+    public static Replacement of(View view, List<Service> before, List<Service> after, boolean checksDependencies) {
+        List<Group> groups = new ArrayList<>();
+        Map<String, Service> predecessors = new HashMap<>();
+        for (Service created : after) {
+            boolean isNew = before.stream().noneMatch(old -> old.getId().equals(created.getId()));
+            before.stream()
+                    .filter(old -> isNew && runsTasks(created.getSpec()) && isSuccessor(view, old, created.getSpec()))
+                    .min(Comparator.comparing(old -> !Names.of(old).equals(Names.of(created))))
+                    .ifPresent(old -> {
+                        predecessors.put(created.getId(), old);
+                        groups.add(new Group(created, created.getSpec(), asTasksOf(created, runningTasks(view, old))));
+                    });
+        }
+        return new ServiceReplacement(view, groups, predecessors, checksDependencies);
+    }
+
+    /** Checks only that a node can get each image, for services that replace no particular service. */
+    public static Replacement ofImages(View view, List<ServiceSpec> specs) {
+        List<Group> groups = specs.stream()
+                .filter(spec -> !spec.hasReplicated() || spec.getReplicated().getReplicas() > 0)
+                .flatMap(spec -> Stream.concat(
+                                Stream.of(spec.getTask()),
+                                spec.getTask().getPreStartList().stream()
+                                        .filter(step -> !step.getImage().isEmpty())
+                                        .map(step -> PreStartSpecs.of(spec.getTask(), step)))
+                        .map(task -> spec.toBuilder().setTask(task).build()))
+                .map(spec -> new Group(Service.newBuilder().setSpec(spec).build(), spec, List.of()))
+                .toList();
+        return new ServiceReplacement(view, groups, Map.of(), false);
+    }
+
+    /** Returns why a rollback must not give the service this specification: the task would lose its volume. */
+    public static Optional<String> findSeparation(View view, Service service) {
+        return runningTasks(view, service).stream()
+                .flatMap(task -> new ReplacementNodes(view).explainSeparation(task, service.getSpec()).stream())
+                .findFirst();
+    }
+
+    public static List<Task> runningTasks(View view, Service service) {
+        return view.tasks().ofService(service.getId()).stream()
+                .filter(task -> task.getDesiredState() == TaskState.RUNNING
+                        && task.getStatus().getState() == TaskState.RUNNING)
+                .sorted(Comparator.comparing(Task::getSlot).thenComparing(Task::getNodeId))
+                .toList();
+    }
+
+    private static boolean runsTasks(ServiceSpec spec) {
+        return spec.hasGlobal() || spec.getReplicated().getReplicas() > 0;
+    }
+
+    /** A file does not say that a service was renamed, but the service keeps its image, its data or its ports. */
+    private static boolean isSuccessor(View view, Service old, ServiceSpec spec) {
+        return view.services().get(old.getId()).isEmpty()
+                && !runningTasks(view, old).isEmpty()
+                && !Collections.disjoint(identity(old.getSpec()), identity(spec));
+    }
+
+    private static Set<String> identity(ServiceSpec spec) {
+        ContainerSpec container = spec.getTask().getContainer();
+        return Stream.of(
+                        Stream.of(
+                                "name " + spec.getAnnotations().getName(),
+                                "program " + container.getImage().replaceFirst("(:[^/@]*)?(@.*)?$", "")
+                                        + container.getCommandList() + container.getArgsList()),
+                        container.getMountsList().stream()
+                                .filter(mount ->
+                                        BindMounts.holdsData(mount) || VolumeUse.isNamed(mount) && !mount.getReadonly())
+                                .map(mount -> "data " + mount.getSource() + ":" + mount.getTarget()),
+                        spec.getEndpoint().getPortsList().stream()
+                                .filter(port -> port.getPublishedPort() != 0)
+                                .map(port -> "port " + port.getPublishedPort()))
+                .flatMap(parts -> parts)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the old tasks as the first slots of the new service. The room of the old tasks counts as free anyway. */
+    private static List<Task> asTasksOf(Service service, List<Task> old) {
+        boolean isGlobal = service.getSpec().hasGlobal();
+        return IntStream.range(0, (int) Math.min(
+                        old.size(),
+                        isGlobal ? 1 : service.getSpec().getReplicated().getReplicas()))
+                .mapToObj(index -> old.get(index).toBuilder()
+                        .setServiceId(service.getId())
+                        .setServiceAnnotations(service.getSpec().getAnnotations())
+                        .setSlot(isGlobal ? 0 : index + 1)
+                        .setDesiredState(TaskState.SHUTDOWN)
+                        // A new replica has no reason to prefer the node of one task of a global service.
+                        .setNodeId(
+                                old.get(index).getSlot() == 0 && old.size() > 1
+                                        ? ""
+                                        : old.get(index).getNodeId())
+                        .build())
+                .toList();
+    }
+
+    @Override
+    boolean needsPreparation(Group group) {
+        return true;
+    }
+
+    @Override
+    List<Node> destinations(Group group, ReplacementNodes nodes) {
+        return nodes.suitableNodes(group.spec());
+    }
+
+    @Override
+    List<Node> destinationsOf(Task task, ServiceSpec spec, List<Node> all, ReplacementNodes nodes) {
+        return spec.hasGlobal() ? all : super.destinationsOf(task, spec, all, nodes);
+    }
+
+    /** A dependency or a new pre-start step may fail after the old tasks have stopped. */
+    @Override
+    Verdict checkDependencies(Group group, Instant now) {
+        if (!checksDependencies) {
+            return Verdict.ready(List.of());
+        }
+        TaskSpec before = predecessors.get(group.service().getId()).getSpec().getTask();
+        TaskSpec after = group.spec().getTask();
+        boolean hasNewSteps = after.getPreStartCount() > 0
+                && !(after.getPreStartList().equals(before.getPreStartList())
+                        && after.getContainer()
+                                .getImage()
+                                .equals(before.getContainer().getImage()));
+        return new StartConditions(view)
+                .unmetCondition(group.service(), "", now)
+                .or(() -> Optional.of("the replacement waits for new pre-start steps")
+                        .filter(any -> hasNewSteps))
+                .map(reason -> Verdict.blocked(Cause.DEPENDENCY, reason))
+                .orElse(Verdict.ready(List.of()));
+    }
+
+    /** New requirements may leave room for fewer tasks, but one task must run. */
+    @Override
+    Verdict checkNodes(ReplacementNodes nodes) {
+        for (Group group : groups) {
+            Optional<String> obstacle =
+                    group.tasks().stream().findFirst().flatMap(task -> findObstacle(task, group.spec(), nodes));
+            if (obstacle.isPresent()) {
+                return Verdict.blocked(Cause.NODE, obstacle.get()).of(group.service());
+            }
+        }
+        return allReady();
+    }
+
+    private Optional<String> findObstacle(Task task, ServiceSpec spec, ReplacementNodes nodes) {
+        if (spec.hasGlobal()) {
+            return nodes.reserveAmong(view.nodes().all(), task, spec);
+        }
+        List<ReplacementNodes.Copy> copies =
+                nodes.neededCopies(task.toBuilder().clearNodeId().build(), spec);
+        List<ReplacementNodes.Copy> allowed = copies.stream()
+                .filter(copy -> view.nodes()
+                        .get(copy.location().getNodeId())
+                        .map(node -> Outdated.meetsConstraints(node, spec.getTask()))
+                        .orElse(true))
+                .toList();
+        long volumes =
+                copies.stream().map(ReplacementNodes.Copy::volume).distinct().count();
+        return nodes.explainSeparation(task, spec)
+                .or(() -> copies.stream()
+                        .filter(any -> allowed.size() != volumes)
+                        .findFirst()
+                        .map(copy -> "volume " + Names.of(copy.volume()) + " has separate data on nodes "
+                                + copies.stream()
+                                        .map(each -> VolumeLocations.nodeName(each.location()))
+                                        .distinct()
+                                        .sorted()
+                                        .collect(Collectors.joining(", "))
+                                + "; choose one of these nodes with a constraint"))
+                .or(() -> nodes.reserve(task, spec));
+    }
+}

@@ -1,0 +1,68 @@
+package org.skep.scheduler.volume;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.skep.protocol.Mount;
+import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Service;
+import org.skep.protocol.ServiceDefaults;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskNames;
+import org.skep.protocol.TaskState;
+import org.skep.store.TableIndex;
+import org.skep.store.View;
+import org.skep.store.volume.VolumeUse;
+
+/**
+ * Finds the tasks of removed services and slots that still write to the mounts of a pending task. Within a slot, the
+ * orchestrator waits for the previous task. An instance serves the tasks of one group.
+ */
+public final class PreviousWriters {
+    private static final TableIndex<Task> WRITERS =
+            TableIndex.of(task -> task.getSpec().getContainer().getMountsList().stream()
+                    .filter(mount -> !mount.getReadonly() && VolumeUse.isLive(task))
+                    .map(Mount::getSource));
+
+    private final View view;
+    private final Map<String, List<Task>> removedBySource = new HashMap<>();
+
+    public PreviousWriters(View view) {
+        this.view = view;
+    }
+
+    /** Returns why the task must wait. */
+    public Optional<String> findWait(Task task) {
+        VolumeUse use = new VolumeUse(view);
+        boolean startsFirst = view.services()
+                .get(task.getServiceId())
+                .map(Service::getSpec)
+                .filter(spec -> ServiceDefaults.startsFirst(spec.getUpdate(), spec))
+                .isPresent();
+        return task.getSpec().getContainer().getMountsList().stream()
+                .filter(mount -> !startsFirst && use.writesData(task, mount))
+                .flatMap(mount -> removedBySource.computeIfAbsent(mount.getSource(), this::removedWriters).stream()
+                        .filter(old -> !old.getServiceId().equals(task.getServiceId())
+                                || old.getDesiredState() == TaskState.REMOVE
+                                        && old.getSlot() == task.getSlot()
+                                        && (task.getNodeId().isEmpty()
+                                                || task.getNodeId().equals(old.getNodeId())))
+                        .map(old ->
+                                "waiting for task " + TaskNames.of(old) + " to stop writing to " + mount.getSource()))
+                .findFirst();
+    }
+
+    private List<Task> removedWriters(String source) {
+        return view.tasks()
+                .by(WRITERS)
+                .get(source)
+                .filter(task -> task.getDesiredState() == TaskState.REMOVE
+                        || view.services().get(task.getServiceId()).isEmpty())
+                .filter(task -> view.nodes()
+                        .get(task.getNodeId())
+                        .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN)
+                        .isPresent())
+                .toList();
+    }
+}

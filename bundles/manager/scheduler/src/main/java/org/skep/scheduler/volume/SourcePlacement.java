@@ -1,0 +1,179 @@
+package org.skep.scheduler.volume;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.skep.protocol.Mount;
+import org.skep.protocol.Names;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Task;
+import org.skep.protocol.UsedMountSource;
+import org.skep.scheduler.index.NodeIndex;
+import org.skep.scheduler.index.RecentFailures;
+import org.skep.scheduler.selection.ImageAffinity;
+import org.skep.scheduler.volume.DataPlacement.Anywhere;
+import org.skep.scheduler.volume.DataPlacement.Blocked;
+import org.skep.scheduler.volume.DataPlacement.Decision;
+import org.skep.scheduler.volume.DataPlacement.OnNode;
+import org.skep.scheduler.volume.DataPlacement.Searching;
+import org.skep.store.View;
+import org.skep.store.placement.MountSearch;
+import org.skep.store.placement.NodeFilter;
+import org.skep.store.placement.PlacementNode;
+import org.skep.store.placement.TaskRequirements;
+import org.skep.store.volume.MountSource;
+import org.skep.store.volume.MountSources;
+import org.skep.store.volume.VolumeUse;
+
+/** Decides where a pending task must run, or why it must wait, because of its {@link MountSource sources}. */
+public record SourcePlacement(View view, NodeIndex index, RecentFailures failures, MountSearches searches) {
+
+    /** @param byVolumes the decision for the task's volumes, which has precedence */
+    public Decision decide(Task task, TaskRequirements requirements, Decision byVolumes) {
+        MountSources sources = new MountSources(view);
+        List<MountSource> own = sources.of(task).stream()
+                .filter(source -> !source.isSystemPath())
+                .toList();
+        if (own.isEmpty() || !(byVolumes instanceof Anywhere || byVolumes instanceof OnNode)) {
+            return byVolumes;
+        }
+        if (!task.getNodeId().isEmpty()) {
+            return requireSources(task, task.getNodeId(), byVolumes);
+        }
+        if (byVolumes instanceof OnNode chosen
+                && !new VolumeUse(view)
+                        .neededVolumes(task, chosen.node().nodeId())
+                        .isEmpty()) {
+            return requireSources(task, chosen.node().nodeId(), byVolumes);
+        }
+        Optional<PlacementNode> previous = findPreviousNode(task, own, requirements);
+        if (previous.isPresent() && canTake(previous.get(), requirements)) {
+            Decision decision = requireSources(task, previous.get().nodeId(), new OnNode(previous.get()));
+            if (!(decision instanceof Blocked)) {
+                return decision;
+            }
+        } else if (previous.isPresent()
+                && own.stream().anyMatch(MountSource::holdsData)
+                && takesTaskSoon(previous.get(), task, requirements)) {
+            return new Blocked(
+                    "the task's data is on node " + Names.of(previous.get().node())
+                            + ", which cannot take the task yet",
+                    previous.get().nodeId());
+        }
+        return searches.find(task, view)
+                .map(search -> choose(task, requirements, search, byVolumes))
+                .orElseGet(Searching::new);
+    }
+
+    /** Returns the decision if the node has the sources that the task must not start without. */
+    private Decision requireSources(Task task, String nodeId, Decision decision) {
+        MountSources sources = new MountSources(view);
+        if (sources.of(task).stream()
+                .allMatch(source -> !sources.isProtected(task, source) || sources.isLastUsedOn(task, source, nodeId))) {
+            return decision;
+        }
+        return searches.find(task, view)
+                .map(search -> search.findMissing(view, task, nodeId)
+                        .<Decision>map(source -> blocked(task, source))
+                        .orElse(decision))
+                .orElseGet(Searching::new);
+    }
+
+    /** The safest remedy is to run the task on its previous node again. */
+    private Blocked blocked(Task task, MountSource source) {
+        MountSources sources = new MountSources(view);
+        String remedy = sources.lastUse(task, source)
+                .flatMap(used -> view.nodes().get(currentNodeId(used)))
+                .filter(node -> !PlacementNode.isAvailable(node))
+                .map(node -> node.getStatus().getState() == NodeStatus.State.READY
+                        ? "to use that node, run \"node update --availability active " + Names.of(node) + "\"; "
+                        : "the task starts when that node returns; ")
+                .orElse("");
+        return new Blocked(sources.explainMissing(task, source, remedy), "");
+    }
+
+    /** A task that only reads its sources leaves a node on which it keeps failing. */
+    private Optional<PlacementNode> findPreviousNode(Task task, List<MountSource> own, TaskRequirements requirements) {
+        MountSources sources = new MountSources(view);
+        return own.stream()
+                .filter(source -> sources.isProtected(task, source))
+                .sorted(Comparator.comparing(source -> !source.holdsData()))
+                .flatMap(source -> sources.lastUse(task, source).stream()
+                        .map(this::currentNodeId)
+                        .filter(id -> source.holdsData()
+                                || !failures.faultyNodes(requirements.key()).containsKey(id)))
+                .findFirst()
+                .flatMap(index::get)
+                .filter(PlacementNode::isKnown);
+    }
+
+    /** A host that has joined again has a new node, which must still report the source. */
+    private String currentNodeId(UsedMountSource used) {
+        return view.nodes()
+                .get(used.getNodeId())
+                .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN)
+                .or(() -> view.nodes().all().stream()
+                        .filter(node -> Names.of(node).equals(used.getHostname())
+                                && node.getStatus().getState() == NodeStatus.State.READY)
+                        .findFirst())
+                .map(Node::getId)
+                .orElse(used.getNodeId());
+    }
+
+    /** The node has yet to connect to a new leader, or the slot's previous task still has the room. */
+    private boolean takesTaskSoon(PlacementNode node, Task task, TaskRequirements requirements) {
+        return node.node().getStatus().getState() == NodeStatus.State.UNKNOWN
+                || view.tasks().inSlot(task.getServiceId(), task.getSlot()).stream()
+                        .filter(old -> old.getNodeId().equals(node.nodeId()) && PlacementNode.holdsResources(old))
+                        .anyMatch(old -> node.fitsWithout(old, requirements));
+    }
+
+    private Decision choose(Task task, TaskRequirements requirements, MountSearch search, Decision byVolumes) {
+        MountSources sources = new MountSources(view);
+        List<PlacementNode> suitable =
+                index.all().stream().filter(node -> canTake(node, requirements)).toList();
+        List<PlacementNode> usable = suitable.stream()
+                .filter(node -> search.findMissing(view, task, node.nodeId()).isEmpty())
+                .toList();
+        if (usable.isEmpty()) {
+            // Without such a source, the node reports the error, as in swarm mode.
+            return suitable.stream()
+                    .filter(any -> sources.of(task).stream().anyMatch(source -> sources.isProtected(task, source)))
+                    .flatMap(node -> search.findMissing(view, task, node.nodeId()).stream())
+                    .findFirst()
+                    .<Decision>map(source -> blocked(task, source))
+                    .orElse(byVolumes);
+        }
+        // The only replica of a service that was removed and created again finds its data.
+        List<PlacementNode> withData = usable.stream()
+                .filter(node -> isOnlyReplica(task)
+                        && sources.of(task).stream()
+                                .anyMatch(source -> source.holdsData() && search.hasContent(source, node.nodeId())))
+                .toList();
+        List<PlacementNode> preferred = withData.isEmpty() ? usable : withData;
+        if (preferred.size() == suitable.size()
+                || byVolumes instanceof OnNode chosen && preferred.contains(chosen.node())) {
+            return byVolumes;
+        }
+        List<PlacementNode> unprepared = new ImageAffinity(view, index).nodesWithoutPull(task);
+        Map<String, Integer> faulty = failures.faultyNodes(requirements.key());
+        return new OnNode(Collections.min(
+                preferred,
+                Comparator.comparing(
+                                (PlacementNode node) -> unprepared.contains(node) || faulty.containsKey(node.nodeId()))
+                        .thenComparingInt(node -> node.active(task.getServiceId()))
+                        .thenComparingInt(PlacementNode::activeTasks)
+                        .thenComparing(PlacementNode::nodeId)));
+    }
+
+    private boolean isOnlyReplica(Task task) {
+        return new VolumeUse(view).isSingleSlot(task, Mount.getDefaultInstance());
+    }
+
+    private static boolean canTake(PlacementNode node, TaskRequirements requirements) {
+        return NodeFilter.findRejecting(node, requirements).isEmpty();
+    }
+}

@@ -1,0 +1,290 @@
+package org.skep.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.control.server.volume.UnusedDataCheck;
+import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.placement.SlotHealthRules;
+import org.skep.simulation.host.Host;
+import org.skep.simulation.manager.Clients;
+import org.skep.store.volume.VolumeUse;
+
+/** Fixed examples of the rules that {@link MountRun} checks, with their messages. The stack starts on host1. */
+class MountRulesTest {
+
+    private static final String BIND = "volumes: ['/srv/db:/data']";
+    private static final String VOLUME = "volumes: ['data:/data']";
+    private static final String DEPLOY = "stack deploy -d --prune --resolve-image never -c - app";
+
+    private final World world;
+    private final Host first;
+    private final Host second;
+
+    MountRulesTest() throws IOException {
+        world = new World(1, 2);
+        first = world.hosts.get(0);
+        second = world.hosts.get(1);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        world.close();
+        assertThat(world.violations).isEmpty();
+    }
+
+    @Test
+    void onlyFirstDeployWarnsAboutWritableBindMountWithoutConstraint() {
+        String others = "  web: {image: web, volumes: ['/srv/html:/html:ro', '/var/run/docker.sock:/sock']}\n"
+                + "  log: {image: log, volumes: ['/srv/log:/log'], deploy: {placement: {constraints: [node.hostname==host1]}}}";
+
+        assertThat(deploy(db("db", BIND) + others).output().lines().filter(line -> line.contains("WARNING")))
+                .singleElement()
+                .asString()
+                .contains("app_db", "/srv/db", "named volume");
+        assertThat(deploy(db("db", BIND + ", environment: [A=1]") + others).output())
+                .doesNotContain("WARNING");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stop-first", "start-first"})
+    void drainIsBlockedUntilUserCopiesDirectory(String order) {
+        start(db("db", "volumes: ['/srv/db:/files'], deploy: {update_config: {order: " + order + "}}"));
+
+        assertThat(run("node drain --dry-run host1")).contains("can block the drain", "bind mount /srv/db");
+        assertFails("node drain --wait host1", "bind mount /srv/db", "skep.bind.relocate=empty", "--force");
+        assertThat(hostsOf("db")).containsExactly("host1");
+        assertThat(second.read("/srv/db")).isEmpty();
+
+        second.write("/srv/db", first.open("/srv/db"));
+        assertThat(run("node drain --dry-run host1")).contains("leaves the data of bind mount /srv/db");
+        run("node drain --wait host1");
+        assertThat(hostsOf("db")).containsExactly("host2");
+    }
+
+    @Test
+    void replacementWaitsAfterFailureUntilUserCreatesDirectory() {
+        start(db("db", "volumes: ['/srv/db:/files']"));
+
+        first.powerOff(/* orderly= */ false);
+        world.time.advance(60);
+        assertThat(reasons()).contains("bind mount /srv/db on node host1", "when that node returns");
+
+        second.open("/srv/db");
+        world.time.advance(12);
+        assertThat(hostsOf("db")).containsExactly("host2");
+    }
+
+    @Test
+    void labelLetsReplacementStartEmpty() {
+        start(db("db", "volumes: ['/srv/db:/files']"));
+        first.powerOff(/* orderly= */ false);
+        world.time.advance(60);
+
+        run("service update --label-add skep.bind.relocate=empty app_db");
+
+        assertThat(hostsOf("db")).containsExactly("host2");
+    }
+
+    @Test
+    void newReplicaCreatesDirectory() {
+        start(db("db", "volumes: ['/srv/db:/files']"));
+
+        run("service scale app_db=2");
+
+        assertThat(hostsOf("db")).containsExactlyInAnyOrder("host1", "host2");
+    }
+
+    @Test
+    void serviceWithOnlySystemPathsFailsOver() {
+        start(db("db", "volumes: ['/var/run/docker.sock:/sock', '/etc/localtime:/etc/localtime:ro']"));
+
+        first.powerOff(/* orderly= */ false);
+        world.time.advance(30);
+
+        assertThat(hostsOf("db")).containsExactly("host2");
+    }
+
+    @Test
+    void newLeaderProtectsServiceWithoutRecord() {
+        start(db("db", BIND));
+        world.manager.store.write(tx ->
+                tx.update(world.services().get(0).toBuilder().clearUsedSources().build()));
+        world.manager.electLeader();
+        world.time.advance(10);
+
+        assertFails("node drain --wait host1", "bind mount /srv/db");
+    }
+
+    @Test
+    void recreatedStackFindsItsDirectory() {
+        start(db("db", BIND));
+        run("stack rm app");
+        run("service create -d --no-resolve-image --name load --replicas 3 --constraint node.hostname==host1 load");
+
+        deploy(db("db", BIND));
+
+        assertThat(hostsOf("db")).containsExactly("host1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"data, service app_agent also mounts volume app_data", "/srv/db, bind mount /srv/db"})
+    void globalReaderDoesNotEndProtection(String source, String message) {
+        start(db("db", "volumes: ['" + source + ":/data']") + "  agent: {image: agent, volumes: ['" + source
+                + ":/backup:ro'], deploy: {mode: global}}");
+        assertThat(hostsOf("agent")).hasSize(2);
+
+        assertThat(run("node drain --dry-run host1")).contains("can block the drain", message);
+        assertFails("node drain --wait host1", message);
+        assertThat(hostsOf("db")).containsExactly("host1");
+    }
+
+    @Test
+    void replicatedReadersMoveWithTheData() {
+        start(db("db", VOLUME) + "  web: {image: web, volumes: ['data:/html:ro'], deploy: {replicas: 2}}");
+
+        run("node drain --wait host1");
+
+        assertThat(hostsOf("db")).containsExactly("host2");
+        assertThat(hostsOf("web")).containsExactly("host2", "host2");
+    }
+
+    @Test
+    void existingVolumeOfPluginIsSharedStorage() {
+        world.hosts.forEach(host -> host.volumes.ofPlugin.add("app_data"));
+        start(db("db", VOLUME));
+        assertThat(VolumeLocations.driver(
+                                world.view().volumes().named("app_data").orElseThrow())
+                        .getName())
+                .isEqualTo("plugin");
+        assertFails("volume move app_data --to host2", "does not manage");
+
+        first.powerOff(/* orderly= */ false);
+        world.time.advance(30);
+
+        assertThat(hostsOf("db")).containsExactly("host2");
+        assertThat(new UnusedDataCheck(world.manager.control.store()).run()).isEmpty();
+    }
+
+    @Test
+    void moveRequiresBindSourcesOnDestination() {
+        first.open("/etc/db");
+        start(
+                db(
+                        "db",
+                        "volumes: ['data:/data', {type: bind, source: /etc/db, target: /etc/db, bind: {create_host_path: false}}]"));
+
+        assertFails("volume move app_data --to host2", "bind mount /etc/db");
+        assertFails("node drain --wait host1", "bind mount /etc/db");
+
+        assertThat(world.observed.interrupted).isEmpty();
+    }
+
+    @Test
+    void moveReturnsToSourceIfTaskDoesNotRun() {
+        start(db("db", VOLUME));
+        second.failingServices.add("app_db");
+
+        assertFails("volume move app_data --to host2", "has failed");
+
+        world.time.advance(60);
+        assertThat(hostsOf("db")).containsExactly("host1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {VOLUME, BIND})
+    void renamedServiceWaitsForPreviousWriter(String mount) {
+        first.stopSeconds = 8;
+        start(db("db", mount));
+
+        assertThat(deploy(db("postgres", mount)).succeeded()).isTrue();
+        assertThat(reasons()).contains("waiting for task app_db.1 to stop");
+
+        world.time.advance(30);
+        assertThat(hostsOf("postgres")).containsExactly("host1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "  db: {image: db, deploy: {mode: global, placement: {constraints: [node.hostname==none]}}}",
+                "  renamed: {image: db, deploy: {resources: {reservations: {cpus: '9'}}}}",
+                "  renamed: {image: db, volumes: [{type: bind, source: /none, target: /x, bind: {create_host_path: false}}]}",
+                "  renamed: {image: db, depends_on: {migrate: {condition: service_completed_successfully}}}\n"
+                        + "  migrate: {image: 'migrate:crash', command: finite, deploy: {mode: replicated-job}}"
+            })
+    void newNameOrModeIsRefusedIfReplacementMayNotStart(String services) {
+        start(db("db", ""));
+
+        Clients.Result result = deploy(services);
+
+        assertThat(result.output()).contains("could not start again", "nothing has changed");
+        assertThat(result.succeeded()).isFalse();
+        assertThat(world.observed.interrupted).isEmpty();
+    }
+
+    @Test
+    void rollbackDoesNotSeparateTaskFromVolume() {
+        String pinned = VOLUME + ", deploy: {placement: {constraints: [node.hostname==%s]}}";
+        start(db("db", pinned.formatted("host1")));
+        deploy(db("db", pinned.formatted("host2")));
+        run("volume move app_data --to host2");
+        world.time.advance(30);
+
+        assertFails("stack rollback --dry-run app", "volume app_data");
+        assertFails("stack rollback app", "volume app_data");
+        assertFails("service rollback app_db", "volume app_data");
+
+        assertThat(hostsOf("db")).containsExactly("host2");
+    }
+
+    private static String db(String name, String keys) {
+        return "  " + name + ": {image: db, " + keys + "}\n";
+    }
+
+    private void start(String services) {
+        run("node update --availability pause host2");
+        assertThat(deploy(services).succeeded()).isTrue();
+        run("node update --availability active host2");
+        world.time.advance(20);
+        assertThat(hostsOf("db")).containsExactly("host1");
+    }
+
+    private Clients.Result deploy(String services) {
+        Clients.Result result = world.run(Clients.ADMIN, DEPLOY, "services:\n" + services + "\nvolumes: {data: {}}");
+        world.time.advance(3);
+        return result;
+    }
+
+    private String reasons() {
+        return world.view().tasks().all().stream()
+                .filter(VolumeUse::isActive)
+                .map(SlotHealthRules::reason)
+                .collect(Collectors.joining("\n"));
+    }
+
+    private List<String> hostsOf(String service) {
+        return world.working("app_" + service).stream()
+                .map(container -> container.host.name)
+                .toList();
+    }
+
+    private String run(String line) {
+        Clients.Result result = world.run(line);
+        assertThat(result.succeeded()).as(result.output()).isTrue();
+        return result.output();
+    }
+
+    private void assertFails(String line, String... messages) {
+        Clients.Result result = world.run(line);
+        assertThat(result.output()).contains(messages);
+        assertThat(result.succeeded()).isFalse();
+    }
+}
