@@ -77,13 +77,16 @@ public final class SpecsInUse {
         boolean mayRollBack = release.getResult() == StackRelease.Result.ROLLED_BACK
                 || release.getResult() == StackRelease.Result.IN_PROGRESS
                         && revision.getStack().getRollbackOnFailure();
-        return hasSucceeded(revision)
-                || !mayRollBack
-                        && release.getChangedServicesList().stream()
-                                .flatMap(name -> view.services().named(name).stream())
-                                .allMatch(service -> hasAllTasks(view, service)
-                                        && hasTakenOver(view, service)
-                                        && !wasRolledBack(view, service, revision));
+        return hasSucceeded(revision) || !mayRollBack && changedServicesWork(view, revision);
+    }
+
+    /** Whether the services that a release has changed run its specifications. The release may be a rollback. */
+    public static boolean changedServicesWork(View view, Revision revision) {
+        return revision.getRelease().getChangedServicesList().stream()
+                .flatMap(name -> view.services().named(name).stream())
+                .allMatch(service -> hasAllTasks(view, service)
+                        && hasTakenOver(view, service)
+                        && !wasRolledBack(view, service, revision));
     }
 
     private static boolean wasRolledBack(View view, Service service, Revision release) {

@@ -57,6 +57,49 @@ class RollbackTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "rollback, service_started",
+        "rollback, service_healthy",
+        "'', service_healthy",
+        "--rollback-on-failure, service_healthy"
+    })
+    void releaseContinuesUntilCrashingDependencyHasRecovered(String command, String condition) {
+        String file = "web: {image: 'app:%s', depends_on: {db: {condition: %s}}}, db: {image: db}";
+        deploy("", file.formatted("good1", condition));
+        deploy("", file.formatted("good2", condition));
+        world.hosts.forEach(host -> host.failingServices.add("app_db"));
+        world.working("app_db").forEach(container -> container.end(1));
+        world.time.advance(20);
+        Clients.Result result = command.equals("rollback")
+                ? world.run("stack rollback app")
+                : deploy(command, file.formatted("good1", condition));
+        new Faults(world).endAll();
+        for (int second = 0; second < 150; second++) {
+            world.time.advance(1);
+            assertThat(newestResult()).isIn(StackRelease.Result.IN_PROGRESS, StackRelease.Result.SUCCEEDED);
+        }
+        assertThat(images("web")).containsExactly("app:good1");
+        assertThat(newestResult()).isEqualTo(StackRelease.Result.SUCCEEDED);
+        assertThat(result.output()).contains("did not converge", "The release continues");
+    }
+
+    @Test
+    void failedRollbackSucceedsWhenItsUpdateCompletes() {
+        deploy("", "web: {image: 'app:good1'}");
+        deploy("", "web: {image: 'app:good2'}");
+        world.hosts.forEach(host -> host.failingServices.add("app_web"));
+        assertThat(world.run("stack rollback app").output())
+                .contains("did not converge")
+                .doesNotContain("The release continues");
+        world.time.advance(5);
+        assertThat(newestResult()).isEqualTo(StackRelease.Result.FAILED);
+        new Faults(world).endAll();
+        run("service update app_web");
+        assertThat(images("web")).containsExactly("app:good1");
+        assertThat(newestResult()).isEqualTo(StackRelease.Result.SUCCEEDED);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"mode: replicated-job", "restart_policy: {condition: none}"})
     void rollbackDoesNotRepeatTheMigration(String mode) {
         deploy("", withMigration(mode, "good1", "good1"));

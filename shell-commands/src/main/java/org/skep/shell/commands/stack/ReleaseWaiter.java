@@ -18,8 +18,8 @@ import org.skep.shell.commands.progress.StackConvergence;
 import org.skep.shell.commands.progress.WaitLoop;
 
 /**
- * Waits for the release that a deploy has begun. The state of the services does not show whether the release succeeded
- * if the stack may be rolled back meanwhile, so the leader's result decides then.
+ * Waits for the release that a deploy or a rollback has begun. The state of the services does not show whether the
+ * release succeeded if the stack may be rolled back meanwhile, so the leader's result decides then.
  */
 record ReleaseWaiter(Control control, InstantSource clock, Session session, String stack) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
@@ -29,10 +29,9 @@ record ReleaseWaiter(Control control, InstantSource clock, Session session, Stri
 
     /** @throws SkepException {@code ROLLED_BACK} or {@code NOT_CONVERGED} */
     void await(List<StackChange> changes, boolean rollbackOnFailure, boolean quiet) throws InterruptedException {
-        StackConvergence convergence = new StackConvergence(control, clock, session);
         boolean checked = changes.stream().anyMatch(change -> CheckedUpdates.isRequested(change.getAfter()));
         if (!rollbackOnFailure && !checked) {
-            convergence.await(stack, StackConvergence.goals(changes), quiet);
+            awaitServices(changes, quiet, abortHint());
             return;
         }
         // The rollback may have begun already.
@@ -43,7 +42,7 @@ record ReleaseWaiter(Control control, InstantSource clock, Session session, Stri
                 .orElse(0);
         Optional<SkepException> failure = Optional.empty();
         try {
-            convergence.await(stack, StackConvergence.goals(changes), quiet);
+            new StackConvergence(control, clock, session).await(stack, StackConvergence.goals(changes), quiet);
         } catch (SkepException e) {
             // A rollback removes the services that the release has added.
             if (!e.code().equals("NOT_CONVERGED") && !e.code().equals(ErrorCodes.NOT_FOUND)) {
@@ -64,14 +63,43 @@ record ReleaseWaiter(Control control, InstantSource clock, Session session, Stri
             case ABORTED, SUPERSEDED -> throw notConverged("another deploy or a rollback replaced revision " + number);
             default -> {
                 if (failure.isPresent()) {
-                    if (release.getResult() == StackRelease.Result.IN_PROGRESS) {
-                        session.err()
-                                .println("The release continues. To abort it, use \"stack rollback " + stack + "\".");
-                    }
+                    reportIfInProgress(release, abortHint());
                     throw failure.get();
                 }
             }
         }
+    }
+
+    /** @throws SkepException {@code NOT_CONVERGED} */
+    void awaitRollback(List<StackChange> changes, boolean quiet) throws InterruptedException {
+        awaitServices(changes, quiet, "Do not repeat the rollback; see \"stack history " + stack + "\".");
+    }
+
+    private void awaitServices(List<StackChange> changes, boolean quiet, String hint) throws InterruptedException {
+        try {
+            new StackConvergence(control, clock, session).await(stack, StackConvergence.goals(changes), quiet);
+        } catch (SkepException e) {
+            // A stack that another client has deployed gets a history with its first change.
+            if (e.code().equals("NOT_CONVERGED") && StackChanges.hasChanges(changes)) {
+                long newest = control.stacks().history(stack).stream()
+                        .mapToLong(StackRevision::getNumber)
+                        .max()
+                        .orElse(0);
+                Instant deadline = clock.instant().plus(RESULT_TIMEOUT);
+                reportIfInProgress(awaitResult(newest, () -> clock.instant().isAfter(deadline)), hint);
+            }
+            throw e;
+        }
+    }
+
+    private void reportIfInProgress(StackRelease release, String hint) {
+        if (release.getResult() == StackRelease.Result.IN_PROGRESS) {
+            session.err().println("The release continues. " + hint);
+        }
+    }
+
+    private String abortHint() {
+        return "To abort it, use \"stack rollback " + stack + "\".";
     }
 
     private boolean hasCanariesToPromote() {

@@ -18,7 +18,6 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.stack.StackChange;
 import org.skep.shell.commands.completion.StackNames;
-import org.skep.shell.commands.progress.StackConvergence;
 import org.skep.shell.commands.service.Requesters;
 import org.skep.shell.commands.service.RevisionConverter;
 import org.skep.shell.commands.service.WaitOptions;
@@ -82,7 +81,7 @@ public final class StackRollback implements ShellCommand {
             session.err().flush();
         }
         return StackChanges.printAndWait(
-                stack, changes, waitOptions, session, quiet -> new StackConvergence(control, clock, session)
-                        .await(stack, StackConvergence.goals(changes), quiet));
+                stack, changes, waitOptions, session, quiet -> new ReleaseWaiter(control, clock, session, stack)
+                        .awaitRollback(changes, quiet));
     }
 }

@@ -35,6 +35,7 @@ public final class DeploymentTracker {
     private final Map<String, ServiceTracker> trackers = new LinkedHashMap<>();
     private final Set<String> servicesSeenUp = new HashSet<>();
     private Optional<Instant> stalledSince = Optional.empty();
+    private Set<String> lastInvolved = Set.of();
 
     /**
      * @param requireHealthy false to accept a container that runs but is unhealthy, unless a dependent service requires
@@ -98,11 +99,16 @@ public final class DeploymentTracker {
             return new DeploymentStatus(Result.SUCCEEDED, services, List.of(), List.of());
         }
         List<ServiceStatus> involved = withDependencies(unfinished, all);
+        Set<String> names = involved.stream().map(ServiceStatus::name).collect(Collectors.toSet());
+        if (!names.containsAll(lastInvolved)) {
+            // A service has recovered, and its dependents need time to react.
+            stalledSince = Optional.empty();
+        }
+        lastInvolved = names;
         boolean failed = hasStalled(involved, now);
         if (!failed && !pastDeadline) {
             return new DeploymentStatus(Result.IN_PROGRESS, services, List.of(), List.of());
         }
-        Set<String> names = involved.stream().map(ServiceStatus::name).collect(Collectors.toSet());
         Map<Boolean, List<ServiceStatus>> byWaiting = involved.stream()
                 .collect(Collectors.partitioningBy(service -> service.state() == State.WAITING
                         && dependencies(service.serviceState()).anyMatch(other -> names.contains(other.getService()))));

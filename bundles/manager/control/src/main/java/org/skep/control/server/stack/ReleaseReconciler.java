@@ -102,8 +102,7 @@ public final class ReleaseReconciler implements Reconciler {
         Optional<Revision> recovered = ReleaseHistory.find(view, stack)
                 .map(ReleaseHistory::newest)
                 .filter(newest -> newest.getRelease().getResult() == StackRelease.Result.FAILED
-                        && newest.getRollbackTo() == 0
-                        && SpecsInUse.isServing(view, newest)
+                        && SpecsInUse.changedServicesWork(view, newest)
                         && !ReleaseHistory.isOverwritten(newest, view))
                 .flatMap(newest -> view.revisions().get(newest.getId()));
         if (recovered.isPresent()) {
