@@ -13,7 +13,7 @@ import org.skep.control.server.validation.ServiceValidator;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Meta;
 import org.skep.protocol.Names;
-import org.skep.protocol.PreStartSteps;
+import org.skep.protocol.RollbackTransition;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskState;
@@ -122,24 +122,20 @@ public final class UnfinishedUpdates {
     }
 
     private static Service rollBack(Service service, ServiceSpec spec) {
-        Service.Builder changed = service.toBuilder()
-                .setSpec(spec)
-                .setSpecVersion(service.getMeta().getVersion())
+        // No old task remains to keep, so the rollback waits for no dependency and is complete at once.
+        Service.Builder changed = RollbackTransition.discardUpdate(service, spec)
                 .setRevision(service.getRevision() + 1)
-                .clearPreviousSpec()
-                .clearPreviousSpecVersion()
                 .clearRetainedSpec()
                 .clearRetainedSpecVersion()
-                .clearHeldBy()
-                .setUpdateStatus(UpdateStatus.newBuilder()
-                        .setState(UpdateState.ROLLBACK_COMPLETED)
-                        .setMessage("rollback completed")
-                        .setFailure(REASON));
+                .clearHeldBy();
         if (spec.hasReplicated()) {
             changed.getSpecBuilder().setReplicated(service.getSpec().getReplicated());
         }
-        PreStartSteps.begin(changed);
-        PreStartSteps.skipIfCompleted(changed);
-        return changed.build();
+        return RollbackTransition.apply(
+                changed,
+                UpdateStatus.newBuilder()
+                        .setState(UpdateState.ROLLBACK_COMPLETED)
+                        .setMessage("rollback completed")
+                        .setFailure(REASON));
     }
 }

@@ -6,12 +6,12 @@ import java.util.Locale;
 import java.util.Set;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.PreStartSteps;
+import org.skep.protocol.RollbackTransition;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
-import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.UpdateImage;
 import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.UpdateStatus.UpdateState;
@@ -146,23 +146,10 @@ public final class UpdateStates {
                 .build();
     }
 
-    /**
-     * Restores and clears the previous spec, so a rollback cannot be rolled back. The spec gets a new version, which
-     * distinguishes the rollback's tasks from the tasks before the update.
-     */
     static Service rolledBack(Service service, String cause, Instant now) {
-        Service.Builder restored = service.toBuilder()
-                .setSpec(service.getPreviousSpec())
-                .setSpecVersion(service.getMeta().getVersion())
-                .clearPreviousSpec()
-                .clearPreviousSpecVersion()
-                .setUpdateStatus(UpdateStatus.newBuilder()
-                        .setState(UpdateState.ROLLBACK_STARTED)
-                        .setStartedAt(Times.timestamp(now))
-                        .setFailure(service.getUpdateStatus().getFailure())
-                        .setMessage("update rolled back " + cause));
-        PreStartSteps.begin(restored);
-        PreStartSteps.skipIfCompleted(restored);
-        return UpdateHolds.withoutUnusedRetainedSpec(restored.build());
+        return RollbackTransition.apply(
+                RollbackTransition.discardUpdate(service, service.getPreviousSpec()),
+                RollbackTransition.started("update rolled back " + cause, Times.timestamp(now))
+                        .setFailure(service.getUpdateStatus().getFailure()));
     }
 }

@@ -15,6 +15,7 @@ import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.JobStatus;
 import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.PreStartSteps;
+import org.skep.protocol.RollbackTransition;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskState;
@@ -168,20 +169,12 @@ public record ServiceWriter(
 
     /** @param target the revision that the specification comes from */
     Service rollback(Transaction tx, Service service, ServiceSpec spec, Revision target, Requester by) {
-
         VolumeOperations.createMounted(service.getSpec(), spec, tx);
-        Service.Builder changed = service.toBuilder().clearUpdateStatus();
-        // A job has no rolling updates. It runs again instead.
-        if (!ServiceValidator.isJob(spec)) {
-            changed.setUpdateStatus(UpdateStatus.newBuilder()
-                    .setState(UpdateStatus.UpdateState.ROLLBACK_STARTED)
-                    .setStartedAt(now())
-                    .setMessage("manually requested rollback"));
-        }
+        Service.Builder changed = service.toBuilder();
         ServiceSpecUpdater.apply(tx, changed, ManagedScaling.keep(tx, service, spec), service);
-        PreStartSteps.retry(changed);
         startNextJobIteration(changed);
-        tx.update(Revisions.record(tx, changed.build(), by, target.getNumber()));
+        UpdateStatus.Builder status = RollbackTransition.started("manually requested rollback", now());
+        tx.update(Revisions.record(tx, RollbackTransition.apply(changed, status), by, target.getNumber()));
         new RollbackWriter(tx, Set.of()).skipCompletedWork(service);
         return new UpdateHoldWriter(tx).afterRollback(service);
     }
