@@ -7,11 +7,13 @@ import org.skep.api.util.Sha256;
 
 /**
  * Records which programs of a service have started or completed, because retention deletes their tasks. A program is an
- * image with its command and its environment.
+ * image with its command and its environment. A version is a program with the content of its configs.
  */
 public final class ProgramHistory {
     /** As many as the revisions that a rollback can restore. */
     private static final int MAX_PROGRAMS = 20;
+
+    private static final char SEPARATOR = '/';
 
     private ProgramHistory() {}
 
@@ -19,19 +21,30 @@ public final class ProgramHistory {
         return service.getStartedProgramsList().contains(digest(task));
     }
 
-    public static boolean hasCompleted(Service service, TaskSpec task) {
-        return service.getCompletedProgramsList().contains(digest(task));
+    /** @param configs the digest of the task's configs */
+    public static String version(TaskSpec task, String configs) {
+        return digest(task) + SEPARATOR + configs;
+    }
+
+    /** A program that an older leader has recorded without a version stands for all its versions. */
+    public static boolean hasCompleted(Service service, String version) {
+        List<String> completed = service.getCompletedProgramsList();
+        String program = programOf(version);
+        return completed.contains(version)
+                || completed.contains(program)
+                        && completed.stream().noneMatch(other -> other.startsWith(program + SEPARATOR));
     }
 
     public static Service withStarted(Service service, TaskSpec task) {
         return service.toBuilder()
                 .clearStartedPrograms()
-                .addAllStartedPrograms(add(service.getStartedProgramsList(), task))
+                .addAllStartedPrograms(add(service.getStartedProgramsList(), digest(task)))
                 .build();
     }
 
-    public static void addCompleted(Service.Builder service, TaskSpec task) {
-        List<String> programs = add(service.getCompletedProgramsList(), task);
+    /** Also records the program alone, which older leaders read. */
+    public static void addCompleted(Service.Builder service, String version) {
+        List<String> programs = add(service.getCompletedProgramsList(), version, programOf(version));
         service.clearCompletedPrograms().addAllCompletedPrograms(programs);
     }
 
@@ -41,10 +54,22 @@ public final class ProgramHistory {
         return skipped != 0 && skipped == job.getJobStatus().getJobIteration().getIndex();
     }
 
-    private static List<String> add(List<String> newestFirst, TaskSpec task) {
-        return Stream.concat(Stream.of(digest(task)), newestFirst.stream())
+    /** Whether the job's latest execution belongs to an earlier version, so that the current version has not run. */
+    public static boolean isOutdated(Service job) {
+        JobStatus status = job.getJobStatus();
+        return status.hasOutdated()
+                && status.getOutdated().getIteration()
+                        == status.getJobIteration().getIndex();
+    }
+
+    private static String programOf(String version) {
+        return version.substring(0, version.indexOf(SEPARATOR));
+    }
+
+    private static List<String> add(List<String> newestFirst, String... entries) {
+        return Stream.concat(Stream.of(entries), newestFirst.stream())
                 .distinct()
-                .limit(MAX_PROGRAMS)
+                .limit((long) MAX_PROGRAMS * entries.length)
                 .toList();
     }
 

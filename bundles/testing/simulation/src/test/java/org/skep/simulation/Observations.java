@@ -73,6 +73,10 @@ final class Observations implements ContainerObserver {
         finishedTasks.add(container.task.id());
     }
 
+    boolean hasFinished(Container container) {
+        return finishedTasks.contains(container.task.id());
+    }
+
     @Override
     public void stopped(Container container) {
         world.log("    stops: " + container);

@@ -21,6 +21,7 @@ final class RollbackRun {
     private static final int SETTLE_SECONDS = 75;
 
     private final World world;
+    private final JobExecutions executions;
     private final Map<String, String> file = new TreeMap<>(Map.of("migrate", "good0", "web", "good0", "api", "good0"));
     private final Set<String> everServed = new HashSet<>();
     private final Set<String> updatedLater = new HashSet<>();
@@ -28,9 +29,11 @@ final class RollbackRun {
     private final Set<String> covered = new HashSet<>();
     private Map<String, String> target = Map.of();
     private int number;
+    private String schema = "schema0";
 
     private RollbackRun(World world) {
         this.world = world;
+        executions = new JobExecutions(world, "app_migrate");
     }
 
     private static Seeds.Report run(long seed, List<Long> steps) throws IOException {
@@ -38,6 +41,7 @@ final class RollbackRun {
             RollbackRun run = new RollbackRun(world);
             Dice dice = new Dice(seed, seed);
             world.run("swarm update --task-history-limit " + dice.oneOf("0", "5"));
+            world.run(Clients.ADMIN, "secret create password -", "password0");
             run.deploy("", dice);
             if (dice.isEnabled("no history")) {
                 world.log("the stack has no history, as after a deploy from Docker's client");
@@ -58,6 +62,9 @@ final class RollbackRun {
             case 2 -> update(service, dice.oneOf("app:good" + number, target.getOrDefault(service, "app:good0")));
             case 3 -> kill(service);
             default -> release(dice);
+        }
+        if (dice.uses("rotations")) {
+            rotateSecret();
         }
         history().stream()
                 .filter(revision -> revision.getRelease().getResult() == StackRelease.Result.SUCCEEDED)
@@ -93,6 +100,9 @@ final class RollbackRun {
                 .filter(name -> !("app:" + file.get(name)).equals(target.get(name)))
                 .forEach(released::add);
         boolean automatic = dice.random().nextBoolean();
+        if (dice.random().nextBoolean()) {
+            schema = "schema" + number;
+        }
         deploy(automatic ? "--rollback-on-failure " : "", dice);
         new Faults(world).endAll();
         settle();
@@ -104,6 +114,8 @@ final class RollbackRun {
             checkTarget("automatic rollback");
         } else if (!fault.equals("crash") && !fault.equals("slow recovery")) {
             world.require(("app:good" + number).equals(serving().get("web")), "a good release stays", serving());
+            String version = "app:" + file.get("migrate") + " " + schema;
+            world.require(executions.completed.contains(version), "a release has run its migration", version);
         } else if (automatic) {
             target = Map.of();
         }
@@ -114,7 +126,7 @@ final class RollbackRun {
                 "services:\n  db: {image: 'app:good0', deploy: {placement: {constraints: [node.hostname==host2]}}}\n");
         file.forEach((name, tag) -> {
             String keys = name.equals("migrate")
-                    ? "command: finite, deploy: {mode: replicated-job"
+                    ? "command: finite, configs: [schema], secrets: [password], deploy: {mode: replicated-job"
                     : (dice.isEnabled("waits: " + name) || name.equals("web")
                                     ? "depends_on: {migrate: {condition: service_completed_successfully}}, "
                                     : "")
@@ -123,6 +135,7 @@ final class RollbackRun {
             text.append("  %s: {image: 'app:%s', %s, placement: {constraints: [node.hostname==host1]}}}\n"
                     .formatted(name, tag, keys));
         });
+        text.append("configs: {schema: {content: %s}}\nsecrets: {password: {external: true}}\n".formatted(schema));
         world.require(
                 world.run(Clients.ADMIN, "stack deploy -d --resolve-image never -c - " + flags + "app", text.toString())
                         .succeeded(),
@@ -146,6 +159,13 @@ final class RollbackRun {
                 target = Map.of();
             }
         });
+    }
+
+    private void rotateSecret() {
+        List<String> before = List.copyOf(executions.completed);
+        world.run(Clients.ADMIN, "secret update -d password -", "password" + number);
+        settle();
+        world.require(executions.completed.equals(before), "a rotation repeats no migration", executions.completed);
     }
 
     private void kill(String name) {

@@ -64,6 +64,7 @@ public final class ContentRollout {
             return new UpdateResult(current, change.apply(current));
         });
         session.out().println(result.summary());
+        result.update().getWarningsList().forEach(warning -> session.err().println("WARNING! " + warning));
         List<SkepException> failures = new ArrayList<>();
         try {
             waitOptions
@@ -88,8 +89,7 @@ public final class ContentRollout {
                         .println("updating service "
                                 + service.getSpec().getAnnotations().getName());
                 session.out().flush();
-                // A job gets the new version with its next run, so there is nothing to wait for.
-                if (!waitOptions.detach() && !service.hasJobStatus()) {
+                if (!waitOptions.detach()) {
                     new ServiceConvergence(control, clock, session).await(service, Goal.CHANGED, waitOptions.quiet());
                 }
             } catch (SkepException e) {

@@ -1,5 +1,6 @@
 package org.skep.shell.commands.listing;
 
+import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.control.TaskCounts;
@@ -13,7 +14,7 @@ public record ReplicaSummary(String text) {
         long completed = counts.getCompleted();
         long nodeCount = counts.getNodes();
         long maxPerNode = spec.getTask().getPlacement().getMaxReplicas();
-        return new ReplicaSummary(
+        String text =
                 switch (spec.getModeCase()) {
                     case GLOBAL -> running + "/" + nodeCount;
                     case REPLICATED_JOB ->
@@ -23,7 +24,8 @@ public record ReplicaSummary(String text) {
                     case GLOBAL_JOB ->
                         running + "/" + Math.max(0, nodeCount - completed) + completedSuffix(completed, nodeCount);
                     default -> running + "/" + spec.getReplicated().getReplicas() + maxPerNodeSuffix(maxPerNode);
-                });
+                };
+        return new ReplicaSummary(ProgramHistory.isOutdated(service) ? text + " (earlier version)" : text);
     }
 
     private static String maxPerNodeSuffix(long perNode) {

@@ -16,6 +16,7 @@ import org.skep.control.status.DeploymentStatus;
 import org.skep.control.status.DeploymentTracker;
 import org.skep.control.status.Goal;
 import org.skep.protocol.Names;
+import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.stack.StackChange;
@@ -119,6 +120,9 @@ public final class ServiceWaiter {
         DeploymentStatus status = new StatusPoller(control, clock)
                 .await(Map.of(service.getId(), goal), new DeploymentTracker.Options(true, deadline), current -> {});
         if (status.succeeded()) {
+            if (ProgramHistory.isOutdated(service)) {
+                session.err().println("WARNING! only an earlier version of job " + Names.of(service) + " has run");
+            }
             return;
         }
         new FailureReport(control, session).print(status);

@@ -13,6 +13,7 @@ import org.skep.control.status.DeploymentTracker;
 import org.skep.control.status.Goal;
 import org.skep.control.status.ServiceState;
 import org.skep.control.status.ServiceStatus;
+import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 
@@ -101,7 +102,8 @@ public record StackConvergence(
             return ProgressLine.of(name, "starts on its schedule or with \"service run\"");
         }
         if (convergence.finished() && convergence.total() > 0) {
-            return ProgressLine.of(name, "completed");
+            return ProgressLine.of(
+                    name, ProgramHistory.isOutdated(convergence.service()) ? "this version has not run" : "completed");
         }
         // All containers are running, but some are unhealthy: started() accepts unhealthy containers, and complete()
         // does not.

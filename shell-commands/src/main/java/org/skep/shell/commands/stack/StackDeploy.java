@@ -213,6 +213,7 @@ public final class StackDeploy implements ShellCommand, DynamicFlags, Validatabl
             }
         }
         if (dryRun) {
+            StackChanges.printWarnings(changes, session);
             return StackChanges.diffOutcome(changes);
         }
         return StackChanges.printAndWait(

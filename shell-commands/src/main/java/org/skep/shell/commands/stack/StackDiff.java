@@ -93,6 +93,7 @@ public final class StackDiff implements ShellCommand {
         List<ServiceSpec> services = imageOptions.resolveImages(StackSpecs.services(project), control, session);
         StackSpec spec = StackSpecs.of(project, StackImages.withSources(project.name(), services, control, builds));
         List<StackChange> changes = control.stacks().dryRun(stack, spec, prune);
+        StackChanges.printWarnings(changes, session);
         return options.format().isEmpty() && !options.quiet()
                 ? StackChanges.diffOutcome(changes)
                 : StackChanges.table(changes, options);

@@ -42,6 +42,21 @@ class ReplicaSummaryTest {
     }
 
     @Test
+    void marksTheExecutionOfAnEarlierVersion() {
+        ServiceSpec.Builder spec = Fakes.spec("web", 1).toBuilder();
+        spec.getReplicatedJobBuilder().setMaxConcurrent(1).setTotalCompletions(1);
+        Service.Builder job = service(spec).toBuilder();
+        List<Task> tasks = List.of(task(job.build(), 0, "n1", TaskState.COMPLETE, RUN));
+
+        job.getJobStatusBuilder().getOutdatedBuilder().setIteration(RUN.getIndex());
+        assertThat(summary(job.build(), tasks)).hasToString("0/1 (1/1 completed) (earlier version)");
+
+        // An older leader begins an execution without clearing the field.
+        job.getJobStatusBuilder().getOutdatedBuilder().setIteration(RUN.getIndex() - 1);
+        assertThat(summary(job.build(), tasks)).hasToString("0/1 (1/1 completed)");
+    }
+
+    @Test
     void summarizesReplicatedServices() {
         Service web = Fakes.service("web", 5);
         assertThat(summary(

@@ -2,17 +2,16 @@ package org.skep.control.server.service;
 
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.skep.control.server.validation.ServiceValidator;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.Service;
-import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.UpdateChecks;
 import org.skep.protocol.UpdateHolds;
+import org.skep.store.JobVersions;
 import org.skep.store.StartOrder;
 import org.skep.store.Transaction;
 
@@ -51,6 +50,7 @@ public record RollbackWriter(Transaction tx, Set<String> completedJobs) {
             if (new StartOrder(tx).hasCompleted(before)) {
                 changed.setJobStatus(before.getJobStatus());
             }
+            changed.getJobStatusBuilder().clearOutdated();
         }
         tx.update(UpdateHolds.withoutUnusedRetainedSpec(changed.build()));
         return skipsJob;
@@ -78,17 +78,7 @@ public record RollbackWriter(Transaction tx, Set<String> completedJobs) {
 
     private boolean hasMetCondition(Service job, ServiceSpec restored) {
         String name = restored.getAnnotations().getName();
-        return completedJobs.contains(name)
-                || ProgramHistory.hasCompleted(job, restored.getTask())
-                        && awaitedBy(tx.services().all().stream().map(Service::getSpec))
-                                .anyMatch(name::equals);
-    }
-
-    /** Returns the names of the services for whose completion these services wait. */
-    public static Stream<String> awaitedBy(Stream<ServiceSpec> services) {
-        return services.flatMap(service -> service.getDependsOnList().stream())
-                .filter(dependency -> dependency.getCondition() == ServiceDependency.Condition.COMPLETED)
-                .map(ServiceDependency::getService)
-                .distinct();
+        JobVersions versions = new JobVersions(tx);
+        return completedJobs.contains(name) || versions.hasCompleted(job, restored) && versions.isAwaited(name);
     }
 }

@@ -255,6 +255,9 @@ final class ServiceExplainer {
         if (ProgramHistory.isSkipped(service)) {
             return Optional.of("a rollback has not repeated the job, because this revision had completed");
         }
+        if (ProgramHistory.isOutdated(service)) {
+            return Optional.of("only an earlier version of the job has run");
+        }
         if (status.idle()) {
             return Optional.of("no run is active; the job starts only on its schedule or with \"service run\"");
         }

@@ -39,6 +39,7 @@ import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
 import org.skep.rpc.ProposedId;
 import org.skep.store.Dependents;
+import org.skep.store.JobVersions;
 import org.skep.store.Revisions;
 import org.skep.store.Transaction;
 import org.skep.store.View;
@@ -166,7 +167,9 @@ public final class ServiceOperations implements ControlMethods {
             }
             ServiceSpec resolved = ServiceResolver.resolve(complete, ServiceSpec.getDefaultInstance(), tx);
             serviceWriter.check("", ServiceSpec.getDefaultInstance(), resolved, tx);
-            return withLayout(tx, serviceWriter.create(tx, id, resolved, by), layout);
+            Service created = serviceWriter.create(tx, id, resolved, by);
+            JobVersions.runAddedDependencies(tx, ServiceSpec.getDefaultInstance(), resolved);
+            return withLayout(tx, created, layout);
         }));
     }
 
@@ -196,6 +199,7 @@ public final class ServiceOperations implements ControlMethods {
             serviceWriter.check(id, service.getSpec(), resolved, tx);
             Service updated = serviceWriter.update(
                     tx, service, OnDemandJobs.withoutUnintendedRun(service.getSpec(), resolved), by);
+            JobVersions.runAddedDependencies(tx, service.getSpec(), resolved);
             return withLayout(
                     tx,
                     updated,

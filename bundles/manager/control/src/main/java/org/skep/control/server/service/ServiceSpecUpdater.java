@@ -2,13 +2,12 @@ package org.skep.control.server.service;
 
 import org.skep.protocol.ImageName;
 import org.skep.protocol.PreStartSteps;
-import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskPorts;
 import org.skep.protocol.UpdateStatus.UpdateState;
+import org.skep.store.JobVersions;
 import org.skep.store.SpecsInUse;
-import org.skep.store.StartOrder;
 import org.skep.store.View;
 import org.skep.store.volume.VolumeUse;
 
@@ -23,9 +22,7 @@ public final class ServiceSpecUpdater {
     static void apply(View view, Service.Builder changed, ServiceSpec next, Service before) {
         RollbackTarget.set(changed.setSpec(next), RollbackTarget.before(view, before, next));
         ManagedScaling.recordChange(changed, before, next);
-        if (new StartOrder(view).hasCompleted(before)) {
-            ProgramHistory.addCompleted(changed, before.getSpec().getTask());
-        }
+        new JobVersions(view).recordIfCompleted(changed, before);
         if (before.getSpec().hasReplicated() && before.getSpec().getReplicated().getReplicas() == 0
                 || view.tasks().ofService(before.getId()).stream().noneMatch(VolumeUse::isActive)) {
             // A stopped service waits for its dependencies as a new service does.

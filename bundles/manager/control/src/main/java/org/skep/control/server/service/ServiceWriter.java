@@ -25,6 +25,7 @@ import org.skep.protocol.Version;
 import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
+import org.skep.store.JobVersions;
 import org.skep.store.Kind;
 import org.skep.store.Revisions;
 import org.skep.store.SpecsInUse;
@@ -113,7 +114,7 @@ public record ServiceWriter(
             beginUpdate(tx, changed, service, now());
             CheckedUpdateWriter.begin(changed, service);
         }
-        startNextJobIteration(changed);
+        JobVersions.startNextIteration(changed, now());
         tx.update(same ? changed.build() : Revisions.record(tx, changed.build(), by, 0));
         return new UpdateHoldWriter(tx).afterUpdate(service);
     }
@@ -124,8 +125,9 @@ public record ServiceWriter(
         ServiceSpecUpdater.apply(tx, changed, spec, service);
         beginUpdate(tx, changed, service, Times.timestamp(Instant.now()));
         CheckedUpdateWriter.begin(changed, service);
-        if (changed.hasJobStatus() && !OnDemandJobs.isOnDemand(spec)) {
+        if (JobVersions.runsOnChange(spec)) {
             changed.getJobStatusBuilder().clearRuns();
+            new JobVersions(tx).recordChange(changed, service);
         }
         tx.update(Revisions.record(tx, changed.build(), by, 0));
         return new UpdateHoldWriter(tx).afterUpdate(service);
@@ -172,21 +174,11 @@ public record ServiceWriter(
         VolumeOperations.createMounted(service.getSpec(), spec, tx);
         Service.Builder changed = service.toBuilder();
         ServiceSpecUpdater.apply(tx, changed, ManagedScaling.keep(tx, service, spec), service);
-        startNextJobIteration(changed);
+        JobVersions.startNextIteration(changed, now());
         UpdateStatus.Builder status = RollbackTransition.started("manually requested rollback", now());
         tx.update(Revisions.record(tx, RollbackTransition.apply(changed, status), by, target.getNumber()));
         new RollbackWriter(tx, Set.of()).skipCompletedWork(service);
         return new UpdateHoldWriter(tx).afterRollback(service);
-    }
-
-    private void startNextJobIteration(Service.Builder job) {
-        if (ServiceValidator.isJob(job.getSpec()) && !OnDemandJobs.isOnDemand(job.getSpec())) {
-            job.getJobStatusBuilder()
-                    .clearRuns()
-                    .setLastExecution(now())
-                    .getJobIterationBuilder()
-                    .setIndex(job.getJobStatus().getJobIteration().getIndex() + 1);
-        }
     }
 
     public static void remove(Transaction tx, Service service) {

@@ -13,7 +13,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.service.RollbackTarget;
-import org.skep.control.server.service.RollbackWriter;
 import org.skep.control.server.stack.ReleaseUndo.LaterUpdates;
 import org.skep.control.server.stack.StackObjects.Key;
 import org.skep.protocol.CheckedUpdates;
@@ -29,6 +28,7 @@ import org.skep.protocol.revision.StackRelease.Result;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.store.JobVersions;
 import org.skep.store.Revisions;
 import org.skep.store.SpecsInUse;
 import org.skep.store.StartOrder;
@@ -73,7 +73,7 @@ final class ReleaseWriter {
         undo = earlier.filter(any -> replacesUnsuccessful && hasServices)
                 .map(any -> new ReleaseUndo(tx, history.orElseThrow(), 0).plan(LaterUpdates.KEEP));
         serving = undo.map(plan -> new ServingState(members, plan).objects()).orElse(existing);
-        awaitedJobs = RollbackWriter.awaitedBy(StackObjects.toSpec(serving).getServicesList().stream())
+        awaitedJobs = JobVersions.awaitedBy(StackObjects.toSpec(serving).getServicesList().stream())
                 .collect(Collectors.toMap(
                         job -> job,
                         job -> Objects.equals(serving.get(Key.service(job)), existing.get(Key.service(job)))
@@ -210,6 +210,7 @@ final class ReleaseWriter {
                 .ifPresent(found -> changed.addAll(found.getRelease().getChangedServicesList()));
         changes.stream()
                 .filter(change -> !change.getAfter().equals(change.getBefore())
+                        || change.getRestarts()
                         || onlyRetries && change.hasAfter()
                         || tx.services()
                                 .get(change.getId())

@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.skep.control.server.service.RollbackWriter;
 import org.skep.control.server.stack.ReleaseUndo.LaterUpdates;
 import org.skep.control.server.stack.StackObjects.Key;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.store.JobVersions;
 import org.skep.store.View;
 
 /** The objects that the rollback of a stack to a revision writes and removes. */
@@ -60,7 +60,7 @@ record RollbackPlan(
                 StackObjects.toSpec(written),
                 removed,
                 notes,
-                RollbackWriter.awaitedBy(Stream.of(files, written)
+                JobVersions.awaitedBy(Stream.of(files, written)
                                 .flatMap(objects -> StackObjects.toSpec(objects).getServicesList().stream()))
                         .filter(job -> history.hadCompleted(job, number))
                         .collect(Collectors.toSet()));

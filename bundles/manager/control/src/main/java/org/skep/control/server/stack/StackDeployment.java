@@ -3,11 +3,13 @@ package org.skep.control.server.stack;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -46,11 +48,13 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.control.ContentUpdate;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.store.JobVersions;
 import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.volume.MountSources;
@@ -64,8 +68,8 @@ public final class StackDeployment {
     private final RollbackWriter rollbackWriter;
     private final Requester by;
     private final List<StackChange> changes = new ArrayList<>();
-    /** Deferred updates that give new secret and config versions to the services that are not written. */
-    private final Map<String, Consumer<Mode>> contentUpdates = new LinkedHashMap<>();
+    /** Deferred updates that give new secret and config versions to all but the named services. */
+    private final Map<String, BiConsumer<Mode, Set<String>>> contentUpdates = new LinkedHashMap<>();
 
     /** How the services are written. */
     enum Mode {
@@ -243,18 +247,21 @@ public final class StackDeployment {
         boolean same = updatedVersion.number() == previousVersion.number();
         addChange(same && firstVersion.equals(existing.get()) ? Action.NONE : Action.UPDATE, kind.noun(), name);
         if (!same) {
-            contentUpdates.putIfAbsent(firstVersion.id(), mode -> {
-                Set<String> written = changes.stream().map(StackChange::getId).collect(Collectors.toSet());
+            contentUpdates.putIfAbsent(firstVersion.id(), (mode, deployed) -> {
                 // A rollback does not affect a service that the release left on another version.
                 Predicate<Service> affected = service -> mode != Mode.ROLLBACK
                         || writer.contents()
                                 .referencedVersionIds(service.getSpec().getTask())
                                 .anyMatch(previousVersion.id()::equals);
-                writer.updateServices(
+                ContentUpdate.Builder result = writer.updateServices(
                         firstVersion,
                         by,
-                        affected.and(service -> !written.contains(service.getId())),
-                        service -> !members.includes(service.getSpec().getAnnotations()));
+                        affected.and(service -> !deployed.contains(Names.of(service))),
+                        service -> !members.includes(service.getSpec().getAnnotations()),
+                        mode == Mode.ROLLBACK);
+                for (String text : result.getWarningsList()) {
+                    addChange(StackChange.newBuilder().setWarning(text).build());
+                }
                 writer.pruneVersions(firstVersion);
             });
         }
@@ -321,11 +328,15 @@ public final class StackDeployment {
                 noteSkippedJob(name);
             }
         }
-        contentUpdates.values().forEach(update -> update.accept(mode));
+        Set<String> deployed = new HashSet<>(written.keySet());
+        deployed.addAll(staying);
+        contentUpdates.values().forEach(update -> update.accept(mode, deployed));
         written.forEach((name, service) -> StackErrors.withObjectName(name, () -> {
             serviceWriter.check(service.id(), service.before(), service.after(), tx);
             return service;
         }));
+        // The same deploy may add or remove the dependents of a job.
+        changes.replaceAll(change -> JobVersions.runIfAwaited(tx, change));
         if (rollback) {
             written.forEach((name, service) -> {
                 Service before = service.existing()
@@ -408,8 +419,8 @@ public final class StackDeployment {
         if (existing.isPresent() && before.getModeCase() == resolved.getModeCase()) {
             Service service = existing.get();
             boolean same = before.equals(resolved);
-            boolean forNextExecution = !same && isForNextExecution(before, resolved);
-            boolean newTasks = ServiceSpecUpdater.tasksDiffer(before, resolved);
+            boolean onlyContent = !same && changesOnlyContentOfJob(before, resolved);
+            boolean newTasks = ServiceSpecUpdater.tasksDiffer(before, resolved) && !onlyContent;
             FailedServiceRetry retry =
                     new FailedServiceRetry(tx, service, serviceWriter.clock().instant());
             boolean retried =
@@ -417,12 +428,16 @@ public final class StackDeployment {
             if (retried) {
                 retry.removeFailedTasks();
             }
-            if (forNextExecution) {
+            if (onlyContent && !retried) {
                 service = ServiceWriter.replace(tx, service, resolved, by);
             } else if (!same || retried || service.getPreStart().getFailed()) {
                 service = serviceWriter.update(tx, service, resolved, by, /* independent= */ false);
             }
-            addChange(same && !retried ? Action.NONE : Action.UPDATE, service, before, newTasks && !forNextExecution);
+            addChange(
+                    same && !retried ? Action.NONE : Action.UPDATE,
+                    service,
+                    before,
+                    newTasks || onlyContent && retried);
             return new WrittenService(service.getId(), existing, resolved);
         }
         // In a Compose file, the schedule also sets the mode.
@@ -439,11 +454,8 @@ public final class StackDeployment {
         return new WrittenService(service.getId(), existing, resolved);
     }
 
-    /**
-     * Whether the service is a job and only the version of a secret or config changes. Such a change applies to the
-     * next execution, and does not run the job again.
-     */
-    private static boolean isForNextExecution(ServiceSpec before, ServiceSpec after) {
+    /** Whether the service is a job and only the version of a secret or config changes. */
+    private static boolean changesOnlyContentOfJob(ServiceSpec before, ServiceSpec after) {
         return ServiceValidator.isJob(after)
                 && ContentKind.withoutVersionIds(before).equals(ContentKind.withoutVersionIds(after));
     }

@@ -110,13 +110,10 @@ public record ContentOperations<T extends Message, S>(
                         newest.withData(request.getData()).withRestrictedAuthor(false),
                         /* rollbackTo= */ 0);
             }
-            List<String> updatedServiceIds =
-                    writer.updateServices(firstVersion, request.getBy(), all -> true, all -> true);
+            ContentUpdate.Builder result = writer.updateServices(
+                    firstVersion, request.getBy(), all -> true, all -> true, request.hasRollbackTo());
             writer.pruneVersions(firstVersion);
-            return ContentUpdate.newBuilder()
-                    .setNumber(next.number())
-                    .addAllServices(updatedServiceIds)
-                    .build();
+            return result.setNumber(next.number()).build();
         });
     }
 

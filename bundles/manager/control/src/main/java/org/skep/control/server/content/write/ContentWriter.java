@@ -18,6 +18,7 @@ import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.ContentValidator;
 import org.skep.control.server.content.StoredContent;
 import org.skep.control.server.service.RollbackTarget;
+import org.skep.control.server.service.RollbackWriter;
 import org.skep.control.server.service.ServiceSpecUpdater;
 import org.skep.control.server.service.ServiceWriter;
 import org.skep.control.server.service.UpdateHoldWriter;
@@ -31,8 +32,10 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.control.ContentUpdate;
 import org.skep.protocol.revision.Requester;
 import org.skep.store.Dependents;
+import org.skep.store.JobVersions;
 import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 
@@ -96,10 +99,14 @@ public record ContentWriter<T extends Message>(ContentKind<T> kind, Transaction 
      * Gives the newest version to the selected services that have other content.
      *
      * @param independent selects the services for which the new version is not part of their unfinished update
-     * @return the IDs of the services whose tasks are replaced; a job gets the version at its next execution
+     * @param rollback whether completed work is skipped
      */
-    public List<String> updateServices(
-            StoredContent first, Requester by, Predicate<Service> selected, Predicate<Service> independent) {
+    public ContentUpdate.Builder updateServices(
+            StoredContent first,
+            Requester by,
+            Predicate<Service> selected,
+            Predicate<Service> independent,
+            boolean rollback) {
         String newest = contents().newest(first).id();
         UnaryOperator<ServiceSpec> change = spec -> kind.withVersions(
                 spec,
@@ -107,7 +114,7 @@ public record ContentWriter<T extends Message>(ContentKind<T> kind, Transaction 
                                 && !contents().isUpToDate(use.id())
                         ? newest
                         : use.id());
-        List<String> rollingServiceIds = new ArrayList<>();
+        ContentUpdate.Builder result = ContentUpdate.newBuilder();
         List<Service> replaced = new ArrayList<>();
         for (Service found :
                 contents().candidates(first.name()).stream().filter(selected).toList()) {
@@ -122,13 +129,21 @@ public record ContentWriter<T extends Message>(ContentKind<T> kind, Transaction 
                     ServiceWriter.replace(tx, service, spec, by);
                     replaced.add(service);
                 }
-                if (!ServiceValidator.isJob(spec)) {
-                    rollingServiceIds.add(service.getId());
+                if (!ServiceValidator.isJob(spec) || runAgain(service, rollback)) {
+                    result.addServices(service.getId());
+                } else if (JobVersions.runsOnChange(spec)) {
+                    result.addWarnings(JobVersions.notRunWarning(Names.of(service)));
                 }
             }
         }
         replaced.forEach(new UpdateHoldWriter(tx)::afterUpdate);
-        return rollingServiceIds;
+        return result;
+    }
+
+    private boolean runAgain(Service job, boolean rollback) {
+        return kind.equals(ContentKind.CONFIG)
+                && JobVersions.runIfAwaited(tx, Names.of(job))
+                && !(rollback && new RollbackWriter(tx, Set.of()).skipCompletedWork(job));
     }
 
     /** Deletes old versions that are not in use. */
