@@ -25,6 +25,13 @@ public record FaultyPlugin(Path directory) {
                 .write(directory.resolve("faulty-" + version + ".jar"));
     }
 
+    /** Returns the path of another bundle with the same driver. */
+    public String fork() {
+        return new ComponentJar(
+                        "fork", 1, "org.skep.api.node,org.skep.api.volume", FaultyDriver.class, component("none"))
+                .write(directory.resolve("fork.jar"));
+    }
+
     private static String component(String fault) {
         // No bundle uses this service, so the component is not activated on its own.
         boolean unused = fault.equals("throws when used");

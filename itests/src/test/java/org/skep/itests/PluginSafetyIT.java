@@ -74,6 +74,10 @@ class PluginSafetyIT {
                         .expect(1)
                         .err())
                 .contains("plugin update faulty");
+        assertThat(node.skep("plugin", "install", new FaultyPlugin(directory).fork())
+                        .expect(1)
+                        .err())
+                .contains("volume driver faulty belongs to the bundle " + BUNDLE);
         assertThat(node.skep("plugin", "rollback", "faulty").expect(1).err()).contains("no version before 1.0.0");
 
         assertThat(node.skep("plugin", "update", "faulty", jar(2, "throws"))

@@ -1,5 +1,6 @@
 package org.skep.shell.commands.plugin;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -24,6 +25,7 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.plugin.SwarmPlugin;
+import org.skep.shell.commands.progress.WaitLoop;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,6 +37,9 @@ import picocli.CommandLine.Parameters;
 @Needs(Permission.MANAGE_PLUGINS)
 @Command(name = "install", description = "Install one or more plugins on every node of the swarm")
 public final class PluginInstall implements ShellCommand {
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(10);
 
     @Recorded
     @Parameters(arity = "1..*", paramLabel = "FILE|URL|-", description = JarSource.HELP)
@@ -71,7 +76,8 @@ public final class PluginInstall implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         Map<String, byte[]> jars = source.read(files, repository, session);
-        Iterator<SwarmBundles.Description> descriptions = bundles.check(jars).iterator();
+        Iterator<SwarmBundles.Description> descriptions =
+                check(jars, control, bundles).iterator();
         List<Outcome> outcomes = new ArrayList<>();
         List<SwarmPlugin> plugins = new ArrayList<>();
         List<byte[]> newJars = new ArrayList<>();
@@ -112,6 +118,17 @@ public final class PluginInstall implements ShellCommand {
                                 PluginNodeStatus.of(existing, control.nodes().list()))
                         .replace("/", " of ")
                 + " nodes");
+    }
+
+    /** After {@code plugin rm}, the removed plug-in owns its drivers until this node has uninstalled the bundle. */
+    static List<SwarmBundles.Description> check(Map<String, byte[]> jars, Control control, SwarmBundles bundles)
+            throws InterruptedException {
+        List<String> desired =
+                control.plugins().list().stream().map(SwarmPlugin::getBundle).toList();
+        WaitLoop.every(POLL_INTERVAL, () -> bundles.present().keySet())
+                .timeout(REMOVAL_TIMEOUT)
+                .until(desired::containsAll);
+        return bundles.check(jars);
     }
 
     static SwarmPlugin withBundleMetadata(SwarmPlugin.Builder plugin, SwarmBundles.Description bundle) {

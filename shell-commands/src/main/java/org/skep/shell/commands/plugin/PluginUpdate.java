@@ -69,7 +69,7 @@ public final class PluginUpdate implements ShellCommand {
     public Outcome run(Session session) throws InterruptedException {
         SwarmPlugin current = control.plugins().get(reference);
         Map<String, byte[]> jars = source.read(files, repository, session);
-        List<SwarmBundles.Description> descriptions = bundles.check(jars);
+        List<SwarmBundles.Description> descriptions = PluginInstall.check(jars, control, bundles);
         boolean included =
                 descriptions.stream().anyMatch(bundle -> bundle.name().equals(current.getBundle()));
         // Without a jar of the named plug-in, the validation rejects the first jar.

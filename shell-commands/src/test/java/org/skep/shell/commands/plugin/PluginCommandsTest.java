@@ -62,6 +62,14 @@ class PluginCommandsTest {
     }
 
     @Test
+    void installWaitsUntilThisNodeHasUninstalledRemovedPlugins() {
+        control.plugins.uninstalling.addAll(List.of("old", "old"));
+
+        assertThat(run(new PluginInstall(control, control.plugins, repository), "scratch.jar"))
+                .contains("runs on");
+    }
+
+    @Test
     void installsListsUpdatesAndRemoves() {
         assertThat(run(new PluginInstall(control, control.plugins, repository), "--name", "scratch", "scratch.jar"))
                 .isEqualTo("scratch 1.0.0 runs on 1 of 2 nodes");

@@ -1,9 +1,11 @@
 package org.skep.shell.commands.testing;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmBundles;
@@ -32,6 +34,9 @@ public final class FakePlugins implements SwarmBundles {
     public final Map<String, ExtensionStatus> statuses = new HashMap<>();
 
     public final Map<String, Set<String>> dependents = new HashMap<>();
+
+    /** Each call of {@link #present} reports and removes one of these bundles. */
+    public final Queue<String> uninstalling = new ArrayDeque<>();
 
     public final List<SetPluginSettingsRequest> settingsRequests = new ArrayList<>();
 
@@ -113,6 +118,9 @@ public final class FakePlugins implements SwarmBundles {
 
     @Override
     public Description check(String file, byte[] jar) {
+        if (!uninstalling.isEmpty()) {
+            throw SkepException.state("DRIVER_EXISTS", "the driver belongs to " + uninstalling.peek(), "");
+        }
         String[] words = new String(jar).split(" ");
         if (words.length != 2) {
             throw SkepException.user("BUNDLE_INVALID", file + " is not a bundle: it is not a jar file", "");
@@ -122,7 +130,8 @@ public final class FakePlugins implements SwarmBundles {
 
     @Override
     public Map<String, State> present() {
-        throw new UnsupportedOperationException();
+        String bundle = uninstalling.poll();
+        return bundle == null ? Map.of() : Map.of(bundle, new State("", ""));
     }
 
     @Override

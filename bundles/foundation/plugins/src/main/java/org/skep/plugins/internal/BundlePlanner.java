@@ -18,6 +18,8 @@ import org.skep.api.SkepException;
 /** Checks a change of a bundle without making the change, and lists the effects on other bundles. */
 final class BundlePlanner {
 
+    private static final String CANDIDATE_PREFIX = "trial:";
+
     private final BundleContext context;
     private final FrameworkWiring wiring;
     private final BundleInstaller installer;
@@ -39,7 +41,7 @@ final class BundlePlanner {
                         "use bundle update " + bundle.getBundleId() + " to replace it");
             }
         }
-        requireResolvable(List.of(file), List.of());
+        requireInstallable(List.of(file), List.of());
         return List.of("install " + file + ": nothing else restarts");
     }
 
@@ -51,7 +53,7 @@ final class BundlePlanner {
                     file.file() + " is " + file + ", not a version of " + bundle.getSymbolicName(),
                     "use bundle install for a new bundle");
         }
-        requireResolvable(List.of(file), List.of(bundle));
+        requireInstallable(List.of(file), List.of(bundle));
         List<String> plan = new ArrayList<>();
         plan.add("update " + bundle.getSymbolicName() + " from " + bundle.getVersion() + " to " + file.version());
         plan.addAll(effects(bundle, new BundleDependents(wiring)));
@@ -87,10 +89,10 @@ final class BundlePlanner {
     }
 
     /**
-     * Checks that the files, and the dependents of the replaced bundles, can be resolved together. The files are
-     * installed temporarily, but neither resolved nor started.
+     * Checks that the files, and the dependents of the replaced bundles, can be resolved together, and that no
+     * driver gets a second owner. The files are installed temporarily, but neither resolved nor started.
      */
-    void requireResolvable(Collection<BundleFile> files, List<Bundle> replaced) {
+    void requireInstallable(Collection<BundleFile> files, List<Bundle> replaced) {
         installer.locked(() -> {
             List<Bundle> candidates = new ArrayList<>();
             try {
@@ -102,6 +104,7 @@ final class BundlePlanner {
                     }
                     candidates.add(candidate);
                 }
+                DriverOwners.installed(installer, DriverName::providedBy).requireNoSecondOwner(candidates);
                 return new TrialResolution(context, candidates, replaced).resolve();
             } catch (ResolutionException e) {
                 throw explain(e, candidates, replaced);
@@ -111,10 +114,14 @@ final class BundlePlanner {
         });
     }
 
+    static boolean isCandidate(Bundle bundle) {
+        return bundle.getLocation().startsWith(CANDIDATE_PREFIX);
+    }
+
     private Bundle installCandidate(BundleFile file) {
 
         try {
-            return context.installBundle("trial:" + file.name(), file.stream());
+            return context.installBundle(CANDIDATE_PREFIX + file.name(), file.stream());
         } catch (BundleException e) {
             throw failure(file.file() + " is not a bundle", e);
         }

@@ -84,11 +84,11 @@ final class BundleTransaction {
     List<String> run(Duration timeout, BooleanSupplier cancelled) {
         requireNoneBlocked();
 
-        Map<Bundle, Set<String>> drivers = new LinkedHashMap<>();
+        DriverOwners owners = DriverOwners.installed(installer, DriverName::providedBy);
+        Map<Bundle, List<DriverName>> drivers = new LinkedHashMap<>();
         affected()
                 .filter(bundle -> !stopped.contains(bundle.getSymbolicName()))
-                .forEach(bundle ->
-                        drivers.put(bundle, diagnostics.drivers(bundle).registered()));
+                .forEach(bundle -> drivers.put(bundle, DriverName.registeredBy(bundle)));
         try {
             replace();
             startOrder()
@@ -97,6 +97,8 @@ final class BundleTransaction {
                             () -> installer.startComponents(
                                     bundle, timeout, () -> cancelled.getAsBoolean() || isExcluded(bundle))));
             drivers.forEach(this::requireWorking);
+            // The plan has checked only the drivers that the jars declare.
+            owners.requireNoSecondOwner(List.copyOf(bundles.values()));
         } catch (SkepException e) {
             LOG.warn("Undoing a change of bundles: {}", e.getMessage(), e.getCause());
             throw BundleInstaller.undo(affected().toList(), e, () -> restore(e, timeout));
@@ -179,7 +181,7 @@ final class BundleTransaction {
         PluginStarter.setPending(bundle);
     }
 
-    private void requireWorking(Bundle bundle, Set<String> driversBefore) {
+    private void requireWorking(Bundle bundle, List<DriverName> driversBefore) {
         if (uninstalled.contains(bundle) || isExcluded(bundle)) {
             return;
         }

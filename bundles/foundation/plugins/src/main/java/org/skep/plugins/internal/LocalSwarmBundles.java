@@ -71,7 +71,7 @@ public final class LocalSwarmBundles implements SwarmBundles {
 
     private void validate(Collection<BundleFile> all) {
         installer.locked(() -> {
-            planner.requireResolvable(
+            planner.requireInstallable(
                     all,
                     all.stream().flatMap(file -> findReplaced(file).stream()).toList());
             return null;

@@ -3,14 +3,17 @@ package org.skep.plugins.internal;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.jar.Attributes;
+import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 
-/** Builds bundles that contain only a manifest. */
+/** Builds bundles that contain no classes. */
 final class TestJar {
 
     private final Manifest manifest = new Manifest();
+    private String component = "";
 
     private TestJar() {}
 
@@ -35,9 +38,23 @@ final class TestJar {
         return with("Import-Package", packages);
     }
 
+    TestJar withDriver(Class<?> type, String name) {
+        component = """
+                <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.5.0" name="Driver">
+                  <property name="skep.driver" value="%s"/>
+                  <service><provide interface="%s"/></service>
+                </scr:component>
+                """.formatted(name, type.getName());
+        return with("Service-Component", "OSGI-INF/*.xml");
+    }
+
     byte[] bytes() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JarOutputStream jar = new JarOutputStream(bytes, manifest)) {
+            if (!component.isEmpty()) {
+                jar.putNextEntry(new JarEntry("OSGI-INF/Driver.xml"));
+                jar.write(component.getBytes(StandardCharsets.UTF_8));
+            }
             jar.finish();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
