@@ -162,6 +162,7 @@
       <useTransitiveFiltering>false</useTransitiveFiltering>
       <includes>
         <include>org.skep:org.skep.agent</include>
+        <include>org.skep:org.skep.plugins</include>
         <include>org.skep:org.skep.runtime.process</include>
         <include>org.skep:org.skep.runtime.docker</include>
         <include>org.skep:org.skep.volume.local</include>
@@ -184,7 +185,6 @@
       <outputDirectory>bundles/07-commands</outputDirectory>
       <useTransitiveFiltering>false</useTransitiveFiltering>
       <includes>
-        <include>org.skep:org.skep.plugins</include>
         <include>org.skep:org.skep.shell.commands</include>
         <include>org.skep:org.skep.jobs</include>
         <include>org.skep:org.skep.image.updates</include>

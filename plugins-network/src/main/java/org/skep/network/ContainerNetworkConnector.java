@@ -9,7 +9,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
@@ -25,6 +24,7 @@ import org.skep.api.network.NetworkDescription;
 import org.skep.api.network.NetworkDriver;
 import org.skep.api.network.SwarmNetworks;
 import org.skep.api.runtime.ContainerLabels;
+import org.skep.api.util.DriverTable;
 
 /** Connects the standalone containers of this node's Docker Engine to swarm networks. */
 @Component(service = ContainerNetworks.class)
@@ -36,7 +36,7 @@ public final class ContainerNetworkConnector implements ContainerNetworks {
     private static final long POLL_INTERVAL_MILLIS = 50;
 
     private final DockerClient engine;
-    private final Map<String, NetworkDriver> drivers = new ConcurrentHashMap<>();
+    private final DriverTable<NetworkDriver> drivers = new DriverTable<>();
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile SwarmNetworks swarm;
@@ -56,11 +56,11 @@ public final class ContainerNetworkConnector implements ContainerNetworks {
             policy = ReferencePolicy.DYNAMIC,
             target = "(skep.driver=*)")
     void addDriver(NetworkDriver driver, Map<String, Object> properties) {
-        drivers.put(String.valueOf(properties.get("skep.driver")), driver);
+        drivers.add(driver, properties);
     }
 
-    void removeDriver(NetworkDriver driver, Map<String, Object> properties) {
-        drivers.remove(String.valueOf(properties.get("skep.driver")), driver);
+    void removeDriver(NetworkDriver driver) {
+        drivers.remove(driver);
     }
 
     @Override
@@ -68,7 +68,7 @@ public final class ContainerNetworkConnector implements ContainerNetworks {
             NetworkDescription network, String driver, String container, List<String> addresses, List<String> aliases)
             throws InterruptedException {
         requireStandalone(network, container, /* allowMissing= */ false);
-        NetworkDriver networkDriver = Optional.ofNullable(drivers.get(driver))
+        NetworkDriver networkDriver = drivers.get(driver)
                 .orElseThrow(() -> SkepException.state("NO_DRIVER", "this host has no network driver " + driver, ""));
         String engineNetworkName;
         if (networkDriver.spansSwarm()) {
@@ -174,7 +174,7 @@ public final class ContainerNetworkConnector implements ContainerNetworks {
 
     @Override
     public void awaitNetwork(NetworkDescription network, String driver) throws InterruptedException {
-        NetworkDriver networkDriver = drivers.get(driver);
+        NetworkDriver networkDriver = drivers.get(driver).orElse(null);
         long deadline = System.nanoTime() + NETWORK_TIMEOUT.toNanos();
         while (networkDriver != null
                 && networkDriver.spansSwarm()

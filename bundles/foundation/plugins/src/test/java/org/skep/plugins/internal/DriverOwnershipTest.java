@@ -2,6 +2,7 @@ package org.skep.plugins.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.ByteArrayInputStream;
 import java.lang.reflect.Proxy;
@@ -11,11 +12,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.SynchronousBundleListener;
+import org.skep.api.check.Finding;
 import org.skep.api.network.NetworkDriver;
+import org.skep.api.node.DriverConflict;
 import org.skep.api.node.SwarmBundles;
 import org.skep.api.volume.VolumeDriver;
 import org.skep.plugins.Plugins;
@@ -111,6 +115,26 @@ class DriverOwnershipTest {
                         () -> bundles.install("two", TestJar.of("fork", "1.0.0").bytes()))
                 .hasMessageContaining("volume driver dir belongs to the bundle a");
         assertThat(framework.bundle("fork")).isNull();
+    }
+
+    @Test
+    void reportsAnExistingConflictUntilTheSecondOwnerIsRemoved() throws Exception {
+        BundleContext context = framework.context();
+        preinstall(PluginFiles.location("a"), volume("a", 1, "dir"));
+        preinstall(PluginFiles.location("fork"), volume("fork", 1, "dir"));
+        DriverConflictTracker tracker = new DriverConflictTracker(context, installer);
+        tracker.start();
+
+        assertThat(context.getServiceReferences(DriverConflict.class, null))
+                .flatMap(service -> context.getService(service).bundles().values())
+                .containsExactlyInAnyOrder("a", "fork");
+        assertThat(new BundleCheck(context, installer, framework.diagnosis(), deployments).run())
+                .map(Finding::problem)
+                .contains("the bundles a and fork provide the same volume driver dir");
+
+        plugins.uninstall("fork").apply();
+        await().until(() -> context.getServiceReference(DriverConflict.class) == null);
+        tracker.close();
     }
 
     @Test

@@ -2,7 +2,6 @@ package org.skep.control.server;
 
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -11,6 +10,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.SkepException;
 import org.skep.api.network.HostNetworking;
 import org.skep.api.network.NetworkDriver;
+import org.skep.api.util.DriverTable;
 import org.skep.api.volume.VolumeDriver;
 import org.skep.control.support.ErrorValues;
 import org.skep.protocol.Driver;
@@ -20,29 +20,28 @@ import org.skep.protocol.VolumeLocations;
 @Component(service = ManagerDriverRegistry.class)
 public final class ManagerDriverRegistry {
 
-    private static final String NAME_PROPERTY = "skep.driver";
     private static final String OVERLAY = "overlay";
 
-    private final Map<String, VolumeDriver> volumeDrivers = new TreeMap<>();
-    private final Map<String, NetworkDriver> networkDrivers = new TreeMap<>();
+    private final DriverTable<VolumeDriver> volumeDrivers = new DriverTable<>();
+    private final DriverTable<NetworkDriver> networkDrivers = new DriverTable<>();
     private final List<HostNetworking> hostNetworkingServices = new CopyOnWriteArrayList<>();
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void bindVolume(VolumeDriver driver, Map<String, Object> properties) {
-        add(volumeDrivers, driver, properties);
+        volumeDrivers.add(driver, properties);
     }
 
     void unbindVolume(VolumeDriver driver) {
-        remove(volumeDrivers, driver);
+        volumeDrivers.remove(driver);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void bindNetwork(NetworkDriver driver, Map<String, Object> properties) {
-        add(networkDrivers, driver, properties);
+        networkDrivers.add(driver, properties);
     }
 
     void unbindNetwork(NetworkDriver driver) {
-        remove(networkDrivers, driver);
+        networkDrivers.remove(driver);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -55,9 +54,7 @@ public final class ManagerDriverRegistry {
     }
 
     public boolean hasVolumeDriver(String name) {
-        synchronized (volumeDrivers) {
-            return volumeDrivers.containsKey(name);
-        }
+        return volumeDrivers.get(name).isPresent();
     }
 
     public VolumeDriver volume(String name) {
@@ -69,14 +66,9 @@ public final class ManagerDriverRegistry {
      * later.
      */
     public void checkVolume(Driver requested) {
-        VolumeDriver driver;
-        synchronized (volumeDrivers) {
-            driver = volumeDrivers.get(
-                    requested.getName().isEmpty() ? VolumeLocations.LOCAL_DRIVER : requested.getName());
-        }
-        if (driver != null) {
-            driver.validate(requested.getOptionsMap());
-        }
+        volumeDrivers
+                .get(requested.getName().isEmpty() ? VolumeLocations.LOCAL_DRIVER : requested.getName())
+                .ifPresent(driver -> driver.validate(requested.getOptionsMap()));
     }
 
     public NetworkDriver network(String name) {
@@ -99,40 +91,20 @@ public final class ManagerDriverRegistry {
     }
 
     private boolean hasOverlay() {
-        synchronized (networkDrivers) {
-            return networkDrivers.containsKey(OVERLAY);
-        }
+        return networkDrivers.get(OVERLAY).isPresent();
     }
 
-    private static <T> T get(String kind, Map<String, T> drivers, String name) {
-        synchronized (drivers) {
-            T driver = drivers.get(name);
-            if (driver == null) {
-                String driverList = drivers.isEmpty()
-                        ? "no drivers are installed"
-                        : "available drivers: " + String.join(", ", drivers.keySet());
-                throw noDriver(kind, name, driverList + "; add a driver with \"plugin install\"");
-            }
-            return driver;
-        }
+    private static <T> T get(String kind, DriverTable<T> drivers, String name) {
+        return drivers.get(name).orElseThrow(() -> {
+            String driverList = drivers.names().isEmpty()
+                    ? "no drivers are installed"
+                    : "available drivers: " + String.join(", ", drivers.names());
+            return noDriver(kind, name, driverList + "; add a driver with \"plugin install\"");
+        });
     }
 
     private static SkepException noDriver(String kind, String name, String hint) {
         return SkepException.state(
                 "NO_SUCH_DRIVER", "no " + kind + " driver \"" + ErrorValues.sanitize(name) + "\" on this node", hint);
-    }
-
-    private static <T> void add(Map<String, T> drivers, T driver, Map<String, Object> properties) {
-        if (properties.get(NAME_PROPERTY) instanceof String name) {
-            synchronized (drivers) {
-                drivers.put(name, driver);
-            }
-        }
-    }
-
-    private static <T> void remove(Map<String, T> drivers, T driver) {
-        synchronized (drivers) {
-            drivers.values().removeIf(known -> known == driver);
-        }
     }
 }

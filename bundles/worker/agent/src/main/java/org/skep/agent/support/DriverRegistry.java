@@ -1,12 +1,14 @@
 package org.skep.agent.support;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.osgi.service.component.annotations.Activate;
@@ -16,9 +18,11 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.network.HostNetworking;
 import org.skep.api.network.NetworkDriver;
+import org.skep.api.node.DriverConflict;
 import org.skep.api.node.EngineAddress;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.runtime.NodeRuntime;
+import org.skep.api.util.DriverTable;
 import org.skep.api.volume.VolumeDriver;
 
 /**
@@ -32,9 +36,10 @@ public final class DriverRegistry {
             NodeConfig.RuntimeChoice.DOCKER, "docker",
             NodeConfig.RuntimeChoice.PROCESS, "process");
 
-    private final Map<String, VolumeDriver> volumeDrivers = new TreeMap<>();
+    private final DriverTable<VolumeDriver> volumeDrivers = new DriverTable<>();
     private final Set<String> localDataDrivers = new TreeSet<>();
-    private final Map<String, NetworkDriver> networkDrivers = new TreeMap<>();
+    private final DriverTable<NetworkDriver> networkDrivers = new DriverTable<>();
+    private final List<DriverConflict> conflicts = new ArrayList<>();
     private final Set<String> seenNetworkDrivers = new HashSet<>();
     private final Set<HostNetworking> hostNetworkingProviders = new LinkedHashSet<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -54,10 +59,10 @@ public final class DriverRegistry {
             target = "(skep.driver=*)")
     public void addVolumeDriver(VolumeDriver driver, Map<String, Object> properties) {
         synchronized (this) {
-            volumeDrivers.put(name(properties), driver);
+            volumeDrivers.add(driver, properties);
             if (String.valueOf(properties.get(VolumeDriver.LOCAL_DATA)).equals("true")) {
                 localDataDrivers.add(name(properties));
-            } else {
+            } else if (volumeDrivers.byBundle(name(properties)).size() == 1) {
                 localDataDrivers.remove(name(properties));
             }
         }
@@ -66,7 +71,7 @@ public final class DriverRegistry {
 
     public void removeVolumeDriver(VolumeDriver driver, Map<String, Object> properties) {
         synchronized (this) {
-            volumeDrivers.remove(name(properties), driver);
+            volumeDrivers.remove(driver);
         }
         notifyListeners();
     }
@@ -77,7 +82,7 @@ public final class DriverRegistry {
             target = "(skep.driver=*)")
     public void addNetworkDriver(NetworkDriver driver, Map<String, Object> properties) {
         synchronized (this) {
-            networkDrivers.put(name(properties), driver);
+            networkDrivers.add(driver, properties);
             seenNetworkDrivers.add(name(properties));
         }
         notifyListeners();
@@ -85,7 +90,7 @@ public final class DriverRegistry {
 
     public void removeNetworkDriver(NetworkDriver driver, Map<String, Object> properties) {
         synchronized (this) {
-            networkDrivers.remove(name(properties), driver);
+            networkDrivers.remove(driver);
         }
         notifyListeners();
     }
@@ -123,12 +128,47 @@ public final class DriverRegistry {
         notifyListeners();
     }
 
-    public synchronized Optional<VolumeDriver> volumeDriver(String name) {
-        return Optional.ofNullable(volumeDrivers.get(name));
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    public void addConflict(DriverConflict conflict) {
+        synchronized (this) {
+            conflicts.add(conflict);
+        }
+        notifyListeners();
     }
 
+    public void removeConflict(DriverConflict conflict) {
+        synchronized (this) {
+            conflicts.remove(conflict);
+        }
+        notifyListeners();
+    }
+
+    /** If several bundles declare the name, all must have started, because each may have the data of a volume. */
+    public synchronized Optional<VolumeDriver> volumeDriver(String name) {
+        NavigableMap<Long, VolumeDriver> registered = volumeDrivers.byBundle(name);
+        Map<Long, String> declared = conflictingBundles(VolumeDriver.class, name);
+        if (!registered.keySet().containsAll(declared.keySet())) {
+            return Optional.empty();
+        }
+        return registered.size() > 1
+                ? Optional.of(new CompositeVolumeDriver(registered, declared))
+                : volumeDrivers.get(name);
+    }
+
+    /** If several bundles declare the name, only the bundle with the highest ID provides the driver. */
     public synchronized Optional<NetworkDriver> networkDriver(String name) {
-        return Optional.ofNullable(networkDrivers.get(name));
+        Set<Long> declared = conflictingBundles(NetworkDriver.class, name).keySet();
+        return declared.isEmpty()
+                ? networkDrivers.get(name)
+                : Optional.ofNullable(networkDrivers.byBundle(name).get(Collections.max(declared)));
+    }
+
+    private Map<Long, String> conflictingBundles(Class<?> type, String name) {
+        return conflicts.stream()
+                .filter(conflict -> conflict.type() == type && conflict.name().equals(name))
+                .findFirst()
+                .map(DriverConflict::bundles)
+                .orElse(Map.of());
     }
 
     /**
@@ -160,7 +200,7 @@ public final class DriverRegistry {
     }
 
     public synchronized List<String> volumeDriverNames() {
-        return List.copyOf(volumeDrivers.keySet());
+        return volumeDrivers.names();
     }
 
     /** Includes unregistered drivers, because a task's start may be reported while its driver is being updated. */
@@ -169,7 +209,7 @@ public final class DriverRegistry {
     }
 
     public synchronized List<String> networkDriverNames() {
-        return List.copyOf(networkDrivers.keySet());
+        return networkDrivers.names();
     }
 
     /** @return an action that removes the listener */

@@ -1,0 +1,24 @@
+package org.skep.control.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.skep.api.volume.VolumeDriver;
+
+class ManagerDriverRegistryTest {
+
+    @Test
+    void keepsTheOtherDriverWithTheSameName() {
+        ManagerDriverRegistry drivers = new ManagerDriverRegistry();
+        VolumeDriver first = new ValidatingVolumeDriver();
+        VolumeDriver fork = new ValidatingVolumeDriver();
+        drivers.bindVolume(fork, Map.of("skep.driver", "dir", "service.bundleid", 2L));
+        drivers.bindVolume(first, Map.of("skep.driver", "dir", "service.bundleid", 1L));
+        assertThat(drivers.volume("dir")).isSameAs(fork);
+
+        drivers.unbindVolume(fork);
+
+        assertThat(drivers.volume("dir")).isSameAs(first);
+    }
+}
