@@ -17,7 +17,8 @@ public record FaultyPlugin(Path directory) {
     /**
      * Returns the path of a new jar.
      *
-     * @param fault {@code none}, {@code unnamed}, {@code waits}, {@code throws when used}, or a fault of {@link FaultyDriver}
+     * @param fault {@code none}, {@code unnamed}, {@code waits}, {@code throws when used},
+     *     {@code renamed}, or a fault of {@link FaultyDriver}
      */
     public String jar(int version, String fault) {
         return new ComponentJar(
@@ -38,7 +39,7 @@ public record FaultyPlugin(Path directory) {
         return """
                 <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.5.0" name="Driver" init="2">
                   <property name="fault" value="%s"/>
-                  <property name="%s" value="faulty"/>
+                  <property name="%s" value="%s"/>
                   <property name="skep.data.local" value="true"/>
                   <service><provide interface="%s"/></service>
                   <reference name="node" interface="org.skep.api.node.NodeConfig" parameter="1" %s/>
@@ -47,6 +48,7 @@ public record FaultyPlugin(Path directory) {
                 """.formatted(
                         unused ? "throws" : fault,
                         fault.equals("unnamed") ? "other" : "skep.driver",
+                        fault.equals("renamed") ? "renamed" : "faulty",
                         unused ? FaultyDriver.class.getName() : "org.skep.api.volume.VolumeDriver",
                         fault.equals("waits") ? "target=\"(missing=true)\"" : "",
                         FaultyDriver.class.getName());

@@ -94,6 +94,10 @@ class PluginSafetyIT {
         assertThat(node.skep("plugin", "ps", "faulty").expectSuccess())
                 .contains("Running", "Update to 3.0.0: rolled back");
         createService("db");
+        assertThat(node.skep("plugin", "update", "faulty", jar(5, "renamed"))
+                        .expect(1)
+                        .err())
+                .contains("was rolled back", "lacks the volume driver faulty, which is used by service db");
 
         assertThat(node.skep("plugin", "update", "faulty", jar(4, "none")).expectSuccess())
                 .contains("faulty 4.0.0 runs on 1 of 1 nodes");

@@ -35,6 +35,7 @@ import org.skep.api.SkepException;
 import org.skep.api.file.TmpfsLocations;
 import org.skep.api.node.ApiCertificates;
 import org.skep.api.node.Departure;
+import org.skep.api.node.DriverUsageSource;
 import org.skep.api.node.KnownManagers;
 import org.skep.api.node.NodeAddresses;
 import org.skep.api.node.NodeConfig;
@@ -53,9 +54,11 @@ import org.skep.store.loop.ThreadLoops;
  * because the daemon may only be restarting. A node that leaves its swarm first calls {@link #depart}, which removes
  * the tasks.
  */
-@Component(service = Departure.class, immediate = true)
+@Component(
+        service = {Departure.class, DriverUsageSource.class},
+        immediate = true)
 @SatisfyingConditionTarget("(osgi.condition.id=skep.worker)")
-public final class Agent implements Departure {
+public final class Agent implements Departure, DriverUsageSource {
 
     /**
      * The time limit for removing all tasks when the node leaves its swarm. The limit exceeds any reasonable stop grace
@@ -231,6 +234,14 @@ public final class Agent implements Departure {
 
     void removeRequestProvider(NodeRequestProvider provider) {
         requestProviders.remove(provider);
+    }
+
+    @Override
+    public List<String> services(SwarmBundles.Drivers names) {
+        // The loop drops this call if the agent is stopping.
+        return CompletableFuture.supplyAsync(() -> worker.servicesUsing(names), deferredLoop::execute)
+                .completeOnTimeout(List.of(), CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .join();
     }
 
     @Override

@@ -34,17 +34,20 @@ import org.skep.agent.support.DriverRegistry;
 import org.skep.agent.task.TaskAttachments;
 import org.skep.agent.task.TaskContext;
 import org.skep.agent.task.TaskManager;
+import org.skep.agent.task.TaskStateMachine;
 import org.skep.agent.task.TemplateExpander;
 import org.skep.agent.upgrade.VersionReconciler;
 import org.skep.agent.volume.RestoreJournal;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.network.SwarmNetworks;
 import org.skep.api.node.ApiCertificates;
+import org.skep.api.node.SwarmBundles.Drivers;
 import org.skep.api.node.SwarmMembership;
 import org.skep.protocol.AssignmentsMessage;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.SessionMessage;
 import org.skep.protocol.SubscriptionMessage;
+import org.skep.protocol.TaskState;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.session.Dispatcher;
 import org.skep.protocol.session.WorkerSession;
@@ -258,6 +261,18 @@ final class Worker implements ManagerSession.Events {
         }
         orphans.run();
         updateDescription();
+    }
+
+    /** Returns the names of the services whose current tasks on this node use any of the drivers. */
+    List<String> servicesUsing(Drivers names) {
+        return tasks.all().stream()
+                .filter(task -> !task.isBeingRemoved()
+                        && task.task().getDesiredState().getNumber() < TaskState.SHUTDOWN_VALUE
+                        && !TaskStateMachine.isTerminal(task.status().getState()))
+                .map(TaskManager::task)
+                .filter(task -> TaskAttachments.usesAny(task, names))
+                .map(task -> task.getServiceAnnotations().getName())
+                .toList();
     }
 
     /** Closes the session and releases the task controllers. The tasks keep running. */

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.skep.agent.state.TaskStateStore;
 import org.skep.agent.volume.MarkerFile;
 import org.skep.api.SkepException;
+import org.skep.api.node.SwarmBundles.Drivers;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.TaskExit;
@@ -261,6 +262,28 @@ class WorkerDriversTest extends WorkerTestBase {
         drivers.setRuntime(new FakeNodeRuntime(new FakeRuntimeDriver(host)));
         await("t1", TaskState.RUNNING);
         assertThat(host.starts("t1")).isOne();
+    }
+
+    private List<String> servicesUsing(List<String> volume, List<String> network) {
+        return CompletableFuture.supplyAsync(() -> worker.servicesUsing(new Drivers(volume, network)), loop::execute)
+                .join();
+    }
+
+    @Test
+    void reportsTheDriversOfCurrentTasks() {
+        drivers.addVolumeDriver(nfs, Map.of("skep.driver", "nfs"));
+        drivers.addNetworkDriver(bridge, Map.of("skep.driver", "bridge"));
+        manager.assign(task("t1", container -> container.addMounts(volume("data", "/data"))).toBuilder()
+                .addNetworks(network("n1"))
+                .build());
+        await("t1", TaskState.RUNNING);
+        assertThat(servicesUsing(List.of("nfs"), List.of())).hasSize(1);
+        assertThat(servicesUsing(List.of(), List.of("bridge"))).hasSize(1);
+        assertThat(servicesUsing(List.of("bridge"), List.of("nfs"))).isEmpty();
+
+        host.exit("t1", new TaskExit(0, ""));
+        await("t1", TaskState.COMPLETE);
+        assertThat(servicesUsing(List.of("nfs"), List.of("bridge"))).isEmpty();
     }
 
     @Test

@@ -7,13 +7,18 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.wiring.FrameworkWiring;
 import org.osgi.service.resolver.ResolutionException;
+import org.osgi.util.tracker.ServiceTracker;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.node.DriverUsageSource;
 
 /** Checks a change of a bundle without making the change, and lists the effects on other bundles. */
 final class BundlePlanner {
@@ -53,7 +58,7 @@ final class BundlePlanner {
                     file.file() + " is " + file + ", not a version of " + bundle.getSymbolicName(),
                     "use bundle install for a new bundle");
         }
-        requireInstallable(List.of(file), List.of(bundle));
+        requireUnused(requireInstallable(List.of(file), List.of(bundle)));
         List<String> plan = new ArrayList<>();
         plan.add("update " + bundle.getSymbolicName() + " from " + bundle.getVersion() + " to " + file.version());
         plan.addAll(effects(bundle, new BundleDependents(wiring)));
@@ -91,9 +96,11 @@ final class BundlePlanner {
     /**
      * Checks that the files, and the dependents of the replaced bundles, can be resolved together, and that no
      * driver gets a second owner. The files are installed temporarily, but neither resolved nor started.
+     *
+     * @return the drivers of the replaced bundles that the files lack
      */
-    void requireInstallable(Collection<BundleFile> files, List<Bundle> replaced) {
-        installer.locked(() -> {
+    List<DriverName> requireInstallable(Collection<BundleFile> files, List<Bundle> replaced) {
+        return installer.locked(() -> {
             List<Bundle> candidates = new ArrayList<>();
             try {
                 for (BundleFile file : files) {
@@ -105,13 +112,48 @@ final class BundlePlanner {
                     candidates.add(candidate);
                 }
                 DriverOwners.installed(installer, DriverName::providedBy).requireNoSecondOwner(candidates);
-                return new TrialResolution(context, candidates, replaced).resolve();
+                new TrialResolution(context, candidates, replaced).resolve();
+                List<DriverName> kept = declaredDrivers(candidates).toList();
+                return declaredDrivers(replaced)
+                        .filter(driver -> !kept.contains(driver))
+                        .toList();
             } catch (ResolutionException e) {
                 throw explain(e, candidates, replaced);
             } finally {
                 candidates.forEach(BundlePlanner::remove);
             }
         });
+    }
+
+    private static Stream<DriverName> declaredDrivers(List<Bundle> bundles) {
+        return bundles.stream().flatMap(bundle -> DriverName.declaredBy(bundle).stream());
+    }
+
+    /** Checks that no service uses a driver that an update drops. */
+    void requireUnused(List<DriverName> dropped) {
+        for (DriverName driver : dropped) {
+            Set<String> users = findUsers(driver);
+            if (!users.isEmpty()) {
+                throw SkepException.state(
+                        ErrorCodes.IN_USE,
+                        "the new version lacks the " + driver + ", which is used by "
+                                + (users.size() == 1 ? "service " : "services ") + String.join(", ", users),
+                        "keep the driver in the new version, or change those services first");
+            }
+        }
+    }
+
+    private Set<String> findUsers(DriverName driver) {
+        Set<String> users = new TreeSet<>();
+        ServiceTracker<DriverUsageSource, DriverUsageSource> sources =
+                new ServiceTracker<>(context, DriverUsageSource.class, null);
+        sources.open();
+        try {
+            sources.getTracked().values().forEach(source -> users.addAll(source.services(driver.toDrivers())));
+        } finally {
+            sources.close();
+        }
+        return users;
     }
 
     static boolean isCandidate(Bundle bundle) {

@@ -16,6 +16,7 @@ import javax.xml.parsers.ParserConfigurationException;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.Constants;
 import org.skep.api.network.NetworkDriver;
+import org.skep.api.node.SwarmBundles.Drivers;
 import org.skep.api.volume.VolumeDriver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,6 +109,12 @@ record DriverName(Class<?> type, String name) {
         return TYPES.stream()
                 .filter(type -> interfaces.contains(type.getName()))
                 .map(type -> new DriverName(type, name));
+    }
+
+    Drivers toDrivers() {
+        return type == VolumeDriver.class
+                ? new Drivers(List.of(name), List.of())
+                : new Drivers(List.of(), List.of(name));
     }
 
     @Override

@@ -69,13 +69,10 @@ public final class LocalSwarmBundles implements SwarmBundles {
                 .toList();
     }
 
-    private void validate(Collection<BundleFile> all) {
-        installer.locked(() -> {
-            planner.requireInstallable(
-                    all,
-                    all.stream().flatMap(file -> findReplaced(file).stream()).toList());
-            return null;
-        });
+    /** Returns the drivers that the files drop. */
+    private List<DriverName> validate(Collection<BundleFile> all) {
+        return installer.locked(() -> planner.requireInstallable(
+                all, all.stream().flatMap(file -> findReplaced(file).stream()).toList()));
     }
 
     private Optional<Bundle> findReplaced(BundleFile file) {
@@ -164,7 +161,7 @@ public final class LocalSwarmBundles implements SwarmBundles {
         if (failure != null && failure.attempt().equals(Set.copyOf(digests.values())) && isRetryHarmful(names)) {
             throw failure.reason();
         }
-        validate(digests.keySet());
+        planner.requireUnused(validate(digests.keySet()));
         files.change(names, () -> {
             replace(
                     digests,

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.ByteArrayInputStream;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,6 +21,7 @@ import org.osgi.framework.SynchronousBundleListener;
 import org.skep.api.check.Finding;
 import org.skep.api.network.NetworkDriver;
 import org.skep.api.node.DriverConflict;
+import org.skep.api.node.DriverUsageSource;
 import org.skep.api.node.SwarmBundles;
 import org.skep.api.volume.VolumeDriver;
 import org.skep.plugins.Plugins;
@@ -137,9 +139,35 @@ class DriverOwnershipTest {
         tracker.close();
     }
 
+    private void useVolumeDriver(String name) {
+        framework
+                .context()
+                .registerService(
+                        DriverUsageSource.class,
+                        drivers -> drivers.volume().contains(name) ? List.of("db") : List.of(),
+                        null);
+    }
+
+    @Test
+    void updateDropsOnlyUnusedDrivers() throws Exception {
+        bundles.install("one", volume("a", 1, "unused"));
+        plugins.install("b.jar", volume("b", 1, "other"), Plugins.START_TIMEOUT).apply();
+        useVolumeDriver("dir");
+        useVolumeDriver("other");
+
+        bundles.install("two", volume("a", 2, "dir"));
+
+        assertThatThrownBy(() -> bundles.install("three", volume("a", 3, "renamed")))
+                .hasMessage("the new version lacks the volume driver dir, which is used by service db");
+        assertThat(bundles.present().get("a").digest()).isEqualTo("two");
+        assertThatThrownBy(() -> plugins.update("b", "b.jar", network("b", "other"), Plugins.START_TIMEOUT))
+                .hasMessageContaining("lacks the volume driver other");
+    }
+
     @Test
     void updateKeepsOrMovesADriver() throws Exception {
         bundles.install("one", volume("a", 1, "dir"));
+        useVolumeDriver("dir");
         bundles.install(
                 Map.of("two", volume("a", 2, "other"), "three", volume("b", 1, "dir")),
                 Plugins.START_TIMEOUT,

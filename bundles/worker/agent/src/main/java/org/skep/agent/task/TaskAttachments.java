@@ -18,6 +18,7 @@ import org.skep.agent.volume.NodeVolumes;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.network.SwarmNetworks;
+import org.skep.api.node.SwarmBundles.Drivers;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.RuntimeVolume;
 import org.skep.api.text.FailureText;
@@ -328,6 +329,13 @@ public final class TaskAttachments {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
+    }
+
+    public static boolean usesAny(Task task, Drivers names) {
+        return volumeMounts(task).stream().map(TaskAttachments::driverName).anyMatch(names.volume()::contains)
+                || task.getNetworksList().stream()
+                        .map(attachment -> TaskNetworks.driverName(attachment.getNetwork()))
+                        .anyMatch(names.network()::contains);
     }
 
     public static List<String> volumeNames(Task task) {

@@ -182,7 +182,7 @@ final class TaskNetworks {
         });
     }
 
-    private static String driverName(Network network) {
+    static String driverName(Network network) {
         String name = network.getDriverState().getName();
         return name.isEmpty() ? network.getSpec().getDriverConfig().getName() : name;
     }
