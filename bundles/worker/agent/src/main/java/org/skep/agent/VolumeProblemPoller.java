@@ -20,7 +20,10 @@ import org.skep.store.loop.Loop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Polls the volume drivers for problems while tasks use volumes. Ends with the agent's event loop. */
+/**
+ * Polls the volume drivers for problems while tasks use volumes, and reports slow calls of all drivers. Ends with the
+ * agent's event loop.
+ */
 record VolumeProblemPoller(
         Loop loop,
         Executor blockingExecutor,
@@ -42,6 +45,7 @@ record VolumeProblemPoller(
 
     private void schedule(Map<String, String> last) {
         loop.after(INTERVAL, () -> {
+            tasks.get().forEach(TaskManager::reportDriverCall);
             // This includes the tasks that wait for another task's mount of the same volume.
             List<Task> users = tasks.get().stream()
                     .filter(task -> task.status().getState().getNumber() <= TaskState.RUNNING_VALUE)

@@ -18,6 +18,9 @@ final class FakeVolumes implements VolumeDriver {
     volatile Path root = Path.of("/volumes");
     volatile Optional<SkepException> failure = Optional.empty();
 
+    /** Runs during {@code mount}, and may block. */
+    volatile Runnable onMount = () -> {};
+
     /** Runs during {@code unmount}, and may block. */
     volatile Runnable onUnmount = () -> {};
 
@@ -26,6 +29,7 @@ final class FakeVolumes implements VolumeDriver {
 
     @Override
     public Path mount(VolumeDescription volume, String taskId) {
+        onMount.run();
         failure.ifPresent(reason -> {
             throw reason;
         });

@@ -189,6 +189,61 @@ class WorkerDriversTest extends WorkerTestBase {
         assertThat(nfs.mounted).containsExactly("data@t1");
     }
 
+    private static void blockUntilInterrupted() {
+        try {
+            new CountDownLatch(1).await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private void awaitMessage(String task, String message) {
+        eventually(task + " reports: " + message, () -> {
+            loop.advance(Duration.ofSeconds(5));
+            return manager.status(task)
+                    .filter(status -> status.getMessage().equals(message))
+                    .isPresent();
+        });
+    }
+
+    @Test
+    void namesABlockedVolumeDriverAndContinuesWithItsReplacement() {
+        FakeVolumes blocked = new FakeVolumes();
+        blocked.onMount = WorkerDriversTest::blockUntilInterrupted;
+        drivers.addVolumeDriver(blocked, Map.of("skep.driver", "nfs"));
+        for (String id : List.of("t1", "t2")) {
+            manager.assign(task(id, container -> container.addMounts(volume("data", "/data"))));
+            awaitMessage(id, "waiting for volume driver nfs to mount volume data");
+        }
+
+        drivers.removeVolumeDriver(blocked, Map.of("skep.driver", "nfs"));
+        drivers.addVolumeDriver(nfs, Map.of("skep.driver", "nfs"));
+
+        await("t1", TaskState.RUNNING);
+        await("t2", TaskState.RUNNING);
+    }
+
+    @Test
+    void namesABlockedNetworkDriverAndContinuesWithItsReplacement() {
+        FakeNetworks blocked = new FakeNetworks();
+        blocked.onEnsure = WorkerDriversTest::blockUntilInterrupted;
+        drivers.addNetworkDriver(blocked, Map.of("skep.driver", "bridge"));
+        CompletableFuture<Void> pull = new CompletableFuture<>();
+        host.image("slow", FakeHost.Behaviour.of(Workload.running()).onPrepare(task -> pull.join()));
+        manager.assign(task("t1", container -> container.setImage("slow")).toBuilder()
+                .addNetworks(network("n1"))
+                .build());
+        awaitMessage("t1", "waiting for network driver bridge to set up network n1");
+
+        drivers.removeNetworkDriver(blocked, Map.of("skep.driver", "bridge"));
+        drivers.addNetworkDriver(bridge, Map.of("skep.driver", "bridge"));
+
+        awaitMessage("t1", "preparing");
+        pull.complete(null);
+        await("t1", TaskState.RUNNING);
+    }
+
     @Test
     void keepsTasksRunningWhenDriverIsRemoved() {
         drivers.addVolumeDriver(nfs, Map.of("skep.driver", "nfs"));

@@ -59,6 +59,7 @@ public final class TaskAttachments {
     private final NodeVolumes volumes;
     private final VolumeOwnership volumeOwnership;
     private final TaskNetworks networks;
+    private final DriverCallTracker calls = new DriverCallTracker();
 
     /** Serializes driver calls for the same volume. */
     private final KeyedLock locks = new KeyedLock();
@@ -70,7 +71,7 @@ public final class TaskAttachments {
         this.drivers = drivers;
         this.volumes = new NodeVolumes(drivers);
         this.volumeOwnership = new VolumeOwnership(drivers);
-        this.networks = new TaskNetworks(drivers, networks, awaitingDrivers);
+        this.networks = new TaskNetworks(drivers, networks, calls, awaitingDrivers);
     }
 
     /** Registers a task from a previous daemon run as a user of its volumes and networks. */
@@ -92,7 +93,8 @@ public final class TaskAttachments {
     void attach(TaskRecord record) throws InterruptedException {
         Task task = record.task();
         for (Mount mount : volumeMounts(task)) {
-            try (KeyedLock.Handle lock = locks.lock(volume(task, mount).name())) {
+            try (DriverCallTracker.Scope call = beginCall(task, mount, "mount");
+                    KeyedLock.Handle lock = locks.lock(volume(task, mount).name())) {
                 checkData(task, mount);
                 if (attachFromEngine(record, mount)) {
                     continue;
@@ -111,6 +113,14 @@ public final class TaskAttachments {
             }
         }
         networks.attach(record);
+    }
+
+    private DriverCallTracker.Scope beginCall(Task task, Mount mount, String verb) {
+        return calls.begin(
+                task,
+                "volume driver " + driverName(mount) + " to " + verb + " volume "
+                        + volume(task, mount).name(),
+                () -> drivers.volumeDriver(driverName(mount)));
     }
 
     private void checkData(Task task, Mount mount) throws InterruptedException {
@@ -166,7 +176,9 @@ public final class TaskAttachments {
                 var driver = drivers.volumeDriver(driverName(mount));
                 boolean inEngine = isInEngine(record.content(), mount);
                 if (inEngine || driver.isPresent()) {
-                    try (KeyedLock.Handle lock = locks.lock(volume(task, mount).name())) {
+                    try (DriverCallTracker.Scope call = beginCall(task, mount, "unmount");
+                            KeyedLock.Handle lock =
+                                    locks.lock(volume(task, mount).name())) {
                         if (!inEngine) {
                             release(() -> driver.get().unmount(volume(task, mount), task.getId()));
                         }
@@ -186,7 +198,9 @@ public final class TaskAttachments {
             if (mount.getSource().isEmpty()) {
                 var driver = drivers.volumeDriver(driverName(mount));
                 if (driver.isPresent()) {
-                    try (KeyedLock.Handle lock = locks.lock(volume(task, mount).name())) {
+                    try (DriverCallTracker.Scope call = beginCall(task, mount, "remove");
+                            KeyedLock.Handle lock =
+                                    locks.lock(volume(task, mount).name())) {
                         release(() -> driver.get().remove(volume(task, mount)));
                     }
                 }
@@ -208,6 +222,10 @@ public final class TaskAttachments {
             }
             return users;
         });
+    }
+
+    DriverCallTracker calls() {
+        return calls;
     }
 
     TaskNetworks networks() {

@@ -74,6 +74,10 @@ public final class TaskManager {
     /** The controller was created with outdated registry credentials. */
     private boolean credentialsChanged;
 
+    /** The status has the cause of a temporary failure, which says more than the name of a driver. */
+    private boolean retrying;
+
+    private boolean driverCallReported;
     private String lastWarning = "";
     private Loop.Timer retry = () -> {};
 
@@ -174,11 +178,25 @@ public final class TaskManager {
         boolean runtimeRemoved = controllerHandle.closeIfDriverChanged();
         if (runtimeRemoved) {
             actions.onRuntimeRemoved();
+        }
+        if (runtimeRemoved || context.attachments().calls().isObsolete(task())) {
             // Cancel the current action, which would otherwise wait forever for the removed driver.
             cancelAction();
         }
         advance();
         return runtimeRemoved;
+    }
+
+    /** Names the driver that the task's start waits for. Called periodically, so that most calls cause no report. */
+    public void reportDriverCall() {
+        if (running.isEmpty() || retrying || hasReached(Phase.REMOVING)) {
+            return;
+        }
+        Optional<String> call = context.attachments().calls().describe(task());
+        if (call.isPresent() || driverCallReported) {
+            setStatus(TaskStateMachine.statusWhileWaiting(status(), call));
+        }
+        driverCallReported = call.isPresent();
     }
 
     /** Releases the task's controller. The task keeps running. */
@@ -318,6 +336,7 @@ public final class TaskManager {
     }
 
     private void handleOutcome(Action action, Outcome outcome) {
+        retrying = outcome instanceof Outcome.Retry;
         if (action == Action.PREPARE && TaskStateMachine.isTerminal(status().getState())) {
             // The task was rejected during the action.
             advance();

@@ -35,13 +35,16 @@ final class TaskNetworks {
 
     private final DriverRegistry drivers;
     private final SwarmNetworks networks;
+    private final DriverCallTracker calls;
     private final BooleanSupplier awaitingDrivers;
     private final KeyedLock locks = new KeyedLock();
     private final Map<String, Set<String>> taskIdsByNetwork = new ConcurrentHashMap<>();
 
-    TaskNetworks(DriverRegistry drivers, SwarmNetworks networks, BooleanSupplier awaitingDrivers) {
+    TaskNetworks(
+            DriverRegistry drivers, SwarmNetworks networks, DriverCallTracker calls, BooleanSupplier awaitingDrivers) {
         this.drivers = drivers;
         this.networks = networks;
+        this.calls = calls;
         this.awaitingDrivers = awaitingDrivers;
     }
 
@@ -64,7 +67,8 @@ final class TaskNetworks {
                 throw new DependencyUnavailableException("this host has no address on network "
                         + network.getSpec().getAnnotations().getName() + " yet");
             }
-            try (KeyedLock.Handle lock = locks.lock(network.getId())) {
+            try (DriverCallTracker.Scope call = beginCall(task, network, "set up");
+                    KeyedLock.Handle lock = locks.lock(network.getId())) {
                 users(taskIdsByNetwork, network.getId()).add(task.getId());
                 if (!record.content().containsNetworkNames(network.getId())) {
                     record.update(builder -> builder.putNetworkNames(network.getId(), PENDING));
@@ -88,7 +92,8 @@ final class TaskNetworks {
             Network network = attachment.getNetwork();
             var driver = drivers.networkDriver(driverName(network));
             if (record.content().containsNetworkNames(network.getId()) && driver.isPresent()) {
-                try (KeyedLock.Handle lock = locks.lock(network.getId())) {
+                try (DriverCallTracker.Scope call = beginCall(task, network, "release");
+                        KeyedLock.Handle lock = locks.lock(network.getId())) {
                     if (removeUser(taskIdsByNetwork, network.getId(), task)) {
                         release(() -> driver.get().release(NetworkMapper.toDescription(network)));
                     }
@@ -96,6 +101,14 @@ final class TaskNetworks {
                 record.update(builder -> builder.removeNetworkNames(network.getId()));
             }
         }
+    }
+
+    private DriverCallTracker.Scope beginCall(Task task, Network network, String verb) {
+        return calls.begin(
+                task,
+                "network driver " + driverName(network) + " to " + verb + " network "
+                        + network.getSpec().getAnnotations().getName(),
+                () -> drivers.networkDriver(driverName(network)));
     }
 
     /** Whether tasks on this host can have their own addresses on the ingress network. */
@@ -122,15 +135,22 @@ final class TaskNetworks {
      * @throws SkepException if a driver reports a problem
      */
     void verify(WorkerTask record) throws InterruptedException {
-        List<NetworkDriver> networkDrivers = record.getTask().getNetworksList().stream()
+        List<String> names = record.getTask().getNetworksList().stream()
                 .map(NetworkAttachment::getNetwork)
                 .filter(network -> hasNetwork(record, network.getId()))
                 .map(TaskNetworks::driverName)
                 .distinct()
-                .flatMap(name -> drivers.networkDriver(name).stream())
                 .toList();
-        for (NetworkDriver driver : networkDrivers) {
-            driver.verify(TaskDescriptionMapper.of(record));
+        for (String name : names) {
+            try (DriverCallTracker.Scope call = calls.begin(
+                    record.getTask(),
+                    "network driver " + name + " to verify the task",
+                    () -> drivers.networkDriver(name))) {
+                Optional<NetworkDriver> driver = drivers.networkDriver(name);
+                if (driver.isPresent()) {
+                    driver.get().verify(TaskDescriptionMapper.of(record));
+                }
+            }
         }
     }
 

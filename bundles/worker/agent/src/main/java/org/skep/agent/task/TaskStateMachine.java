@@ -1,5 +1,6 @@
 package org.skep.agent.task;
 
+import java.util.Optional;
 import org.skep.api.runtime.TaskExit;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
@@ -76,6 +77,15 @@ public final class TaskStateMachine {
         return switch (action) {
             case PREPARE -> withState(status, TaskState.PREPARING, "preparing");
             case START -> withState(status, TaskState.STARTING, "starting");
+            default -> status;
+        };
+    }
+
+    /** Returns the status of a starting task that waits for a driver's call, or whose call has returned. */
+    static TaskStatus statusWhileWaiting(TaskStatus status, Optional<String> call) {
+        return switch (status.getState()) {
+            case PREPARING -> withMessage(status, call.orElse("preparing"));
+            case STARTING -> withMessage(status, call.orElse("starting"));
             default -> status;
         };
     }
