@@ -188,6 +188,18 @@ class MountRulesTest {
     }
 
     @Test
+    void slowStopDoesNotCountAsSlowStartOfMovedTask() {
+        start(db("db", VOLUME));
+        run("service update -d --update-max-wait 5s app_db");
+        first.stopSeconds = 8;
+        second.maxStartSeconds = 2;
+
+        run("volume move app_data --to host2");
+
+        assertThat(hostsOf("db")).containsExactly("host2");
+    }
+
+    @Test
     void moveReturnsToSourceIfTaskDoesNotRun() {
         start(db("db", VOLUME));
         second.failingServices.add("app_db");

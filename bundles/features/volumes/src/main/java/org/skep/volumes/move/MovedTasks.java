@@ -1,5 +1,6 @@
 package org.skep.volumes.move;
 
+import com.google.protobuf.Timestamp;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -7,9 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.skep.control.server.volume.VolumeNodes;
-import org.skep.protocol.NodeStatus;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Task;
+import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.placement.SlotHealth;
 import org.skep.protocol.placement.SlotHealthRules;
@@ -27,7 +28,11 @@ final class MovedTasks {
     /** A service need not have a time limit for its start. */
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
+    /** The destination may be connecting to a new leader, or restarting. */
+    private static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(1);
+
     private final Store store;
+    private final Timestamp switchedAt;
     private final InstantSource clock;
     private final List<Volume> volumes;
     private final VolumeMove move;
@@ -39,6 +44,7 @@ final class MovedTasks {
         this.earlierTaskIds = earlierTaskIds;
         this.store = store;
         this.clock = clock;
+        this.switchedAt = Times.timestamp(clock.instant());
         this.volumes = volumes;
         this.move = volumes.get(0).getMove();
     }
@@ -50,12 +56,9 @@ final class MovedTasks {
             View view = store.view();
             observe(view);
             List<SlotHealth> unhealthy = unhealthySlots(view);
-            // After an election, the scheduler rejects a node that has not connected yet.
-            boolean connecting = view.nodes()
-                    .get(move.getToNodeId())
-                    .filter(node -> node.getStatus().getState() == NodeStatus.State.UNKNOWN)
-                    .isPresent();
-            boolean expired = System.nanoTime() - start >= TIMEOUT.toNanos();
+            Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
+            boolean connecting = elapsed.compareTo(RECONNECT_TIMEOUT) < 0 && !isReady(view, move.getToNodeId());
+            boolean expired = elapsed.compareTo(TIMEOUT) >= 0;
             Optional<String> failure = unhealthy.stream()
                     .filter(slot -> expired || !connecting && slot.state() != SlotHealth.State.STARTING)
                     .map(SlotHealth::reason)
@@ -77,9 +80,26 @@ final class MovedTasks {
                         .filter(task -> task.getServiceId().equals(service.getId()) && !PreStartSteps.isStep(task))
                         .map(Task::getSlot)
                         .distinct()
-                        .map(slot -> rules.of(service, view.tasks().inSlot(service.getId(), slot))))
+                        .map(slot -> rules.of(
+                                service,
+                                view.tasks().inSlot(service.getId(), slot).stream()
+                                        .map(this::withoutWaitForCopy)
+                                        .toList())))
                 .filter(slot -> slot.state() != SlotHealth.State.HEALTHY)
                 .toList();
+    }
+
+    /** The time limit of a replacement's start must not include the last copy. */
+    private Task withoutWaitForCopy(Task task) {
+        Task.Builder changed = task.toBuilder();
+        if (VolumeUse.isActive(task)) {
+            changed.getMetaBuilder().setCreatedAt(switchedAt);
+        }
+        return changed.build();
+    }
+
+    private static boolean isReady(View view, String nodeId) {
+        return view.nodes().get(nodeId).filter(VolumeNodes::isReady).isPresent();
     }
 
     private void observe(View view) {
@@ -90,15 +110,7 @@ final class MovedTasks {
     boolean haveOnlyFailed() {
         View view = store.view();
         observe(view);
-        return !hasRun
-                && view.nodes()
-                        .get(move.getToNodeId())
-                        .filter(VolumeNodes::isReady)
-                        .isPresent()
-                && view.nodes()
-                        .get(move.getFromNodeId())
-                        .filter(VolumeNodes::isReady)
-                        .isPresent();
+        return !hasRun && isReady(view, move.getToNodeId()) && isReady(view, move.getFromNodeId());
     }
 
     boolean haveStopped() {
