@@ -34,13 +34,13 @@ public final class VolumeLocations {
                 : volume.getSpec().getDriver();
     }
 
-    /** Returns whether the engines mount all copies with content from a device or a plug-in. */
+    /** Returns whether the engines mount all copies that a single slot could need from a device or a plug-in. */
     public static boolean hasEngineDriver(Volume volume) {
         boolean found = false;
         for (VolumeLocation copy : volume.getLocationsList()) {
             if (!copy.getData().getDriver().isEmpty()) {
                 found = true;
-            } else if (!copy.hasData() || copy.getData().getHasContent()) {
+            } else if (!copy.getPerNode() && (!copy.hasData() || copy.getData().getHasContent())) {
                 return false;
             }
         }

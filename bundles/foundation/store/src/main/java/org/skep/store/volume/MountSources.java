@@ -52,7 +52,9 @@ public record MountSources(View view) {
         return Optional.of(mount).filter(VolumeUse::isNamed).flatMap(named -> use.boundDirectory(task, mount)
                 .map(path -> new MountSource(path, false, use.writesData(task, mount)))
                 .or(() -> use.volume(task, mount)
+                        // A global service has separate data on the nodes that lack the volume.
                         .filter(volume -> VolumeLocations.hasEngineDriver(volume)
+                                && !use.isGlobal(task)
                                 && volume.getSpec().getRelocate() != RelocatePolicy.EMPTY
                                 && use.classify(task, mount) == MountKind.SHARED)
                         .map(volume -> new MountSource(Names.of(volume), true, !mount.getReadonly()))));
