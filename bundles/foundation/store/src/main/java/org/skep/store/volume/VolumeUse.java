@@ -309,10 +309,10 @@ public record VolumeUse(View view) {
                 .toList();
     }
 
-    /** Returns an active task that cannot follow the volume if the volume's data leaves the node. */
+    /** Returns a task that cannot follow the volume if the volume's data leaves the node. */
     public Optional<Task> findFixedUser(Volume volume, String nodeId) {
         return tasks(volume).stream()
-                .filter(VolumeUse::isActive)
+                .filter(task -> isActive(task) && Dependents.mayRun(task))
                 .filter(task -> !ownVolumes(task).contains(volume)
                         || isLive(task)
                                 && !task.getNodeId().equals(nodeId)
