@@ -48,10 +48,16 @@ public final class ServiceReplacement extends Replacement {
     public static Replacement of(View view, List<Service> before, List<Service> after, boolean checksDependencies) {
         List<Group> groups = new ArrayList<>();
         Map<String, Service> predecessors = new HashMap<>();
+        Set<String> existing = before.stream().map(Service::getId).collect(Collectors.toSet());
+        List<Service> stopped = before.stream()
+                .filter(old -> view.services().get(old.getId()).isEmpty()
+                        && !runningTasks(view, old).isEmpty())
+                .toList();
         for (Service created : after) {
-            boolean isNew = before.stream().noneMatch(old -> old.getId().equals(created.getId()));
-            before.stream()
-                    .filter(old -> isNew && runsTasks(created.getSpec()) && isSuccessor(view, old, created.getSpec()))
+            stopped.stream()
+                    .filter(old -> !existing.contains(created.getId())
+                            && runsTasks(created.getSpec())
+                            && isSuccessor(old, created.getSpec()))
                     .min(Comparator.comparing(old -> !Names.of(old).equals(Names.of(created))))
                     .ifPresent(old -> {
                         predecessors.put(created.getId(), old);
@@ -96,10 +102,8 @@ public final class ServiceReplacement extends Replacement {
     }
 
     /** A file does not say that a service was renamed, but the service keeps its image, its data or its ports. */
-    private static boolean isSuccessor(View view, Service old, ServiceSpec spec) {
-        return view.services().get(old.getId()).isEmpty()
-                && !runningTasks(view, old).isEmpty()
-                && !Collections.disjoint(identity(old.getSpec()), identity(spec));
+    private static boolean isSuccessor(Service old, ServiceSpec spec) {
+        return !Collections.disjoint(identity(old.getSpec()), identity(spec));
     }
 
     private static Set<String> identity(ServiceSpec spec) {

@@ -37,12 +37,10 @@ record ReplacedServices(String stack, List<Service> before, View view, List<Stac
     /** Makes the checks that need no request. An automatic rollback does not wait for dependencies. */
     ReplacedServices checkState(boolean rollback, boolean automatic, Instant now) {
         requireReady(ReplacementCheck.withoutRequests().evaluate(replacement(!automatic), now));
-        for (Service service : new StackMembers(stack, view).services()) {
-            ServiceReplacement.findSeparation(view, service)
-                    .filter(any -> rollback)
-                    .ifPresent(reason -> {
-                        throw refused("service " + Names.of(service) + " could not start again, because " + reason);
-                    });
+        for (Service service : rollback ? new StackMembers(stack, view).services() : List.<Service>of()) {
+            ServiceReplacement.findSeparation(view, service).ifPresent(reason -> {
+                throw refused("service " + Names.of(service) + " could not start again, because " + reason);
+            });
         }
         return this;
     }
