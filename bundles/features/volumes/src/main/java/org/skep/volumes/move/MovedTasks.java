@@ -69,7 +69,7 @@ final class MovedTasks {
         }
     }
 
-    /** A job may end by itself, and a task that waits for a drained dependency says nothing about the copy. */
+    /** A job may complete, and a task that waits for a drained dependency says nothing about the copy. */
     private List<SlotHealth> unhealthySlots(View view) {
         SlotHealthRules rules = new DrainRules(view).slotHealth(clock.instant());
         return move.getStoppedServiceIdsList().stream()

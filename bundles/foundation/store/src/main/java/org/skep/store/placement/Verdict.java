@@ -16,7 +16,7 @@ public record Verdict(State state, Cause cause, String service, String reason, L
 
     public enum State {
         READY,
-        /** The obstacle is expected to end by itself. */
+        /** The obstacle is temporary. */
         WAITING,
         BLOCKED
     }

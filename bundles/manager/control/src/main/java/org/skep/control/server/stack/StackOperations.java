@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
@@ -133,10 +134,18 @@ public final class StackOperations implements ControlMethods {
     }
 
     public List<StackChange> deploy(DeployRequest request, boolean dryRun) {
-        return write(request, dryRun).changes();
+        return write(
+                        request,
+                        dryRun,
+                        written -> written.checkState(
+                                /* rollback= */ false,
+                                /* automatic= */ false,
+                                serviceWriter.clock().instant()))
+                .changes();
     }
 
-    private ReplacedServices write(DeployRequest request, boolean dryRun) {
+    /** @param check runs at the end of the transaction */
+    private ReplacedServices write(DeployRequest request, boolean dryRun, UnaryOperator<ReplacedServices> check) {
         String stack = request.stack();
         StackSpec spec = request.spec();
         StackValidator.check(stack, spec);
@@ -144,7 +153,7 @@ public final class StackOperations implements ControlMethods {
         extensions.validate(store, spec.getServicesList(), isRemoved(stack, dropped), StackObjects.secretData(spec));
         extensions.secrets().checkContent(store.localView(), spec.getServicesList(), StackObjects.secretData(spec));
         if (!dryRun && removesServices(stack, spec, dropped)) {
-            write(request, true).checkNodes(store);
+            write(request, true, UnaryOperator.identity()).checkNodes(store);
         }
         Predicate<Key> pruned = unlessPluginsUse(stack, spec, dropped);
         Consumer<StackDeployment> prepared = prepare(spec, /* rollback= */ false);
@@ -177,11 +186,7 @@ public final class StackOperations implements ControlMethods {
             StackSpec files = coversWholeStack ? deployed : new StackRevisionBuilder(members).build(deployed);
             StackValidator.checkSize(stack, files);
             release.deploy(revision(files, request.by(), request.commit()), changes);
-            return new ReplacedServices(stack, before, tx, changes)
-                    .checkState(
-                            /* rollback= */ false,
-                            /* automatic= */ false,
-                            serviceWriter.clock().instant());
+            return check.apply(new ReplacedServices(stack, before, tx, changes));
         });
     }
 
