@@ -29,10 +29,13 @@ import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.session.Inbox;
 import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.NodeRequestBroker;
+import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.VolumeBackupStep;
 import org.skep.protocol.volume.VolumeBackupStepResult;
 import org.skep.protocol.volume.VolumeData;
+import org.skep.protocol.volume.VolumeQuery;
+import org.skep.protocol.volume.VolumeReport;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.store.Transaction;
 import org.skep.store.View;
@@ -176,9 +179,12 @@ public final class SimulatedAgents implements NodeRequestBroker {
                 String image = request.getImagePull().getImage();
                 response.getImagePullBuilder().setError(missingImages.contains(image) ? "no such image: " + image : "");
             }
-            case VOLUME_QUERY ->
-                request.getVolumeQuery().getNamesList().forEach(volume -> response.getVolumeReportBuilder()
-                        .putVolumes(volume, describe(nodeId, volume)));
+            case VOLUME_QUERY -> {
+                VolumeQuery query = request.getVolumeQuery();
+                VolumeReport.Builder report = response.getVolumeReportBuilder();
+                query.getNamesList().forEach(volume -> report.putVolumes(volume, describe(nodeId, volume)));
+                query.getPathsList().forEach(path -> report.putPaths(path, HostPathState.PATH_PRESENT));
+            }
             case VOLUME_BACKUP -> response.setVolumeBackup(backupStep(nodeId, request.getVolumeBackup()));
             default -> throw new AssertionError("unexpected request " + request);
         }
