@@ -16,6 +16,7 @@ import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.simulation.host.Host;
 import org.skep.simulation.manager.Clients;
 import org.skep.store.volume.VolumeUse;
+import org.skep.volumes.move.BindMountCheck;
 
 /** Fixed examples of the rules that {@link MountRun} checks, with their messages. The stack starts on host1. */
 class MountRulesTest {
@@ -144,6 +145,28 @@ class MountRulesTest {
         assertThat(run("node drain --dry-run host1")).contains("can block the drain", message);
         assertFails("node drain --wait host1", message);
         assertThat(hostsOf("db")).containsExactly("host1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/srv/db", "/srv/db/"})
+    void directoryOfRemovedServiceIsNotACopy(String source) {
+        start(db("db", BIND) + "  agent: {image: agent, volumes: ['" + source + ":/b:ro'], deploy: {mode: global}}");
+        run("stack rm app");
+        world.time.advance(20);
+        start(db("db", BIND));
+
+        assertFails("node drain --wait host1", "bind mount /srv/db");
+    }
+
+    @Test
+    void doctorReportsBindMountUntilServiceHasConstraint() {
+        start(db("db", BIND));
+        BindMountCheck check = new BindMountCheck(world.manager.control.store());
+        assertThat(check.run()).singleElement().asString().contains("app_db", "/srv/db", "named volume");
+
+        run("service update --constraint-add node.hostname==host1 app_db");
+
+        assertThat(check.run()).isEmpty();
     }
 
     @Test

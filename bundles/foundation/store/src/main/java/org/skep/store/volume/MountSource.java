@@ -11,6 +11,15 @@ import org.skep.protocol.placement.BindMounts;
  * @param holdsData whether the task writes to the source
  */
 public record MountSource(String name, boolean autoCreated, boolean holdsData) {
+    public MountSource {
+        name = normalize(name);
+    }
+
+    /** Removes the repeated and trailing slashes of a path, which do not change the directory. */
+    public static String normalize(String name) {
+        return name.replaceAll("(?<=.)/+$|/+(?=/)", "");
+    }
+
     public boolean isPath() {
         return name.startsWith("/");
     }

@@ -1,37 +1,23 @@
 package org.skep.store.volume;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
-import org.skep.protocol.Node;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.UsedMountSource;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.BindMounts;
 import org.skep.protocol.volume.RelocatePolicy;
-import org.skep.store.SpecsInUse;
-import org.skep.store.TableIndex;
-import org.skep.store.Transaction;
 import org.skep.store.View;
 
 /**
  * Determines which {@link MountSource sources} a task's node must have. Skep creates a bind directory for a new replica,
- * but not for the replacement of a task that used the directory on another node. Each service records those uses.
+ * but not for the replacement of a task that used the directory on another node. {@link MountRecords} stores those uses.
  */
 public record MountSources(View view) {
-
-    private static final TableIndex<Service> CREATORS = TableIndex.of(service -> service.getUsedSourcesList().stream()
-            .filter(UsedMountSource::getMayBeCreated)
-            .map(used -> used.getNodeId() + used.getSource()));
 
     /** Leaves out the sources whose names differ between the tasks of a slot. */
     public List<MountSource> of(Task task) {
@@ -94,19 +80,16 @@ public record MountSources(View view) {
 
     /** Returns whether a mount, for example that of a backup agent, may have created the path on the node. */
     public boolean mayBeCreatedOn(MountSource source, String nodeId) {
-        return view.services()
-                .by(CREATORS)
-                .get(nodeId + source.name())
-                .findAny()
-                .isPresent();
+        return view.nodes().get(nodeId).stream()
+                .flatMap(node -> node.getCreatedPathsList().stream())
+                .anyMatch(path -> (path + "/").startsWith(source.name() + "/"));
     }
 
     /** Returns whether another replica of the task's service has last mounted the source on the node. */
     public boolean isUsedByReplicaOn(Task task, MountSource source, String nodeId) {
         return uses(task)
                 .anyMatch(used -> used.getSource().equals(source.name())
-                        && used.getNodeId().equals(nodeId)
-                        && used.getSlotsCount() > 0);
+                        && used.getNodeId().equals(nodeId));
     }
 
     /** Returns the node on which the task's slot has last used a volume that other services write too. */
@@ -118,7 +101,7 @@ public record MountSources(View view) {
     }
 
     /** Such services may have separate data under one name, and a slot must find its own copy without a task history. */
-    private Stream<MountSource> volumesWithOtherWriters(Task task) {
+    Stream<MountSource> volumesWithOtherWriters(Task task) {
         VolumeUse use = new VolumeUse(view);
         return use.ownVolumes(task).stream()
                 .filter(volume -> use.isWrittenByOtherService(volume, task))
@@ -145,78 +128,6 @@ public record MountSources(View view) {
                                                 task.getServiceAnnotations().getName())
                                 : "");
         return problem + "; " + firstRemedy + remedies;
-    }
-
-    /** Returns the task's service with the record of the task's start; empty if the record does not change. */
-    public Optional<Service> withStart(Task task) {
-        Optional<Node> node = view.nodes().get(task.getNodeId());
-        return service(task).filter(any -> node.isPresent()).flatMap(service -> {
-            List<UsedMountSource> next = record(service, task, node.get());
-            return next.equals(service.getUsedSourcesList())
-                    ? Optional.empty()
-                    : Optional.of(service.toBuilder()
-                            .clearUsedSources()
-                            .addAllUsedSources(next)
-                            .build());
-        });
-    }
-
-    private List<UsedMountSource> record(Service service, Task task, Node node) {
-        boolean isGlobal = new VolumeUse(view).isGlobal(task);
-        Map<String, MountSource> added = new TreeMap<>();
-        Stream.concat(of(task).stream(), volumesWithOtherWriters(task))
-                .filter(source -> !source.isSystemPath() && (!isGlobal || source.autoCreated()))
-                .forEach(source -> added.put(source.name(), source));
-        Set<String> mounted = Set.copyOf(added.keySet());
-        Set<String> restorable = SpecsInUse.restorable(service)
-                .flatMap(spec -> of(task.toBuilder().setSpec(spec.getTask()).build()).stream())
-                .map(MountSource::name)
-                .collect(Collectors.toSet());
-        List<UsedMountSource> next = new ArrayList<>();
-        for (UsedMountSource used : service.getUsedSourcesList()) {
-            Set<Long> slots = new TreeSet<>(used.getSlotsList());
-            boolean isMounted = mounted.contains(used.getSource());
-            if (isMounted && used.getNodeId().equals(node.getId())) {
-                slots.add(task.getSlot());
-                added.remove(used.getSource());
-            } else if (isMounted ? !isGlobal : !restorable.contains(used.getSource())) {
-                slots.remove(task.getSlot());
-            }
-            // A directory that Skep has created stays on the node after its tasks have left.
-            boolean isKnown = view.nodes().get(used.getNodeId()).isPresent();
-            if (!slots.isEmpty() && (isKnown || !isGlobal)
-                    || isKnown && used.getMayBeCreated() && (isMounted || restorable.contains(used.getSource()))) {
-                next.add(used.toBuilder().clearSlots().addAllSlots(slots).build());
-            }
-        }
-        added.values()
-                .forEach(source -> next.add(UsedMountSource.newBuilder()
-                        .setSource(source.name())
-                        .setNodeId(node.getId())
-                        .setHostname(Names.of(node))
-                        .addSlots(task.getSlot())
-                        .setMayBeCreated(source.autoCreated())
-                        .build()));
-        return next;
-    }
-
-    /** Gives a service that has a new name or mode the records of the services that the same change has removed. */
-    public static void inherit(Transaction tx, List<Service> before, List<Service> after) {
-        List<UsedMountSource> left = before.stream()
-                .filter(old -> tx.services().get(old.getId()).isEmpty())
-                .flatMap(old -> old.getUsedSourcesList().stream())
-                .toList();
-        for (Service service : left.isEmpty() ? List.<Service>of() : after) {
-            Set<String> mounted = service.getSpec().getTask().getContainer().getMountsList().stream()
-                    .map(Mount::getSource)
-                    .filter(any -> before.stream().noneMatch(old -> old.getId().equals(service.getId())))
-                    .collect(Collectors.toSet());
-            tx.update(service.toBuilder()
-                    .addAllUsedSources(left.stream()
-                            .filter(used -> mounted.contains(used.getSource()))
-                            .toList())
-                    .build());
-        }
     }
 
     private Stream<UsedMountSource> uses(Task task) {

@@ -4,7 +4,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.skep.protocol.Mount;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDefaults;
@@ -13,6 +12,7 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
+import org.skep.store.volume.MountSource;
 import org.skep.store.volume.VolumeUse;
 
 /**
@@ -23,7 +23,7 @@ public final class PreviousWriters {
     private static final TableIndex<Task> WRITERS =
             TableIndex.of(task -> task.getSpec().getContainer().getMountsList().stream()
                     .filter(mount -> !mount.getReadonly() && VolumeUse.isLive(task))
-                    .map(Mount::getSource));
+                    .map(mount -> MountSource.normalize(mount.getSource())));
 
     private final View view;
     private final Map<String, List<Task>> removedBySource = new HashMap<>();
@@ -42,14 +42,17 @@ public final class PreviousWriters {
                 .isPresent();
         return task.getSpec().getContainer().getMountsList().stream()
                 .filter(mount -> !startsFirst && use.writesData(task, mount))
-                .flatMap(mount -> removedBySource.computeIfAbsent(mount.getSource(), this::removedWriters).stream()
-                        .filter(old -> !old.getServiceId().equals(task.getServiceId())
-                                || old.getDesiredState() == TaskState.REMOVE
-                                        && old.getSlot() == task.getSlot()
-                                        && (task.getNodeId().isEmpty()
-                                                || task.getNodeId().equals(old.getNodeId())))
-                        .map(old ->
-                                "waiting for task " + TaskNames.of(old) + " to stop writing to " + mount.getSource()))
+                .flatMap(mount ->
+                        removedBySource
+                                .computeIfAbsent(MountSource.normalize(mount.getSource()), this::removedWriters)
+                                .stream()
+                                .filter(old -> !old.getServiceId().equals(task.getServiceId())
+                                        || old.getDesiredState() == TaskState.REMOVE
+                                                && old.getSlot() == task.getSlot()
+                                                && (task.getNodeId().isEmpty()
+                                                        || task.getNodeId().equals(old.getNodeId())))
+                                .map(old -> "waiting for task " + TaskNames.of(old) + " to stop writing to "
+                                        + mount.getSource()))
                 .findFirst();
     }
 

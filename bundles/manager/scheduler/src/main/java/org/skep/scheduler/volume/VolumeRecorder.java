@@ -26,7 +26,7 @@ import org.skep.store.Store;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
-import org.skep.store.volume.MountSources;
+import org.skep.store.volume.MountRecords;
 import org.skep.store.volume.VolumeUse;
 
 /**
@@ -115,12 +115,10 @@ public final class VolumeRecorder {
             Batches.update(store, all, VolumeRecorder::write);
         }
         List<Task> unrecorded = startedTasks.stream()
-                .filter(task -> new MountSources(store.view()).withStart(task).isPresent())
+                .filter(task -> !new MountRecords(store.view()).isRecorded(task))
                 .toList();
         startedTasks.clear();
-        Batches.update(store, unrecorded, (tx, task) -> new MountSources(tx)
-                .withStart(task)
-                .ifPresent(tx::update));
+        Batches.update(store, unrecorded, task -> 2, MountRecords::record);
     }
 
     private static void write(Transaction tx, Entry entry) {

@@ -57,7 +57,7 @@ import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.store.JobVersions;
 import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
-import org.skep.store.volume.MountSources;
+import org.skep.store.volume.MountRecords;
 
 /** Creates and updates the objects of a stack within one transaction. */
 public final class StackDeployment {
@@ -118,7 +118,7 @@ public final class StackDeployment {
             changes.replaceAll(this::withRevertWarning);
         }
         deployServices(spec.getServicesList(), mode);
-        MountSources.inherit(tx, before, members.services());
+        MountRecords.inherit(tx, before, members.services());
         pruner.pruneUnused(removed);
         return changes();
     }

@@ -1,0 +1,124 @@
+package org.skep.store.volume;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.skep.protocol.Names;
+import org.skep.protocol.Node;
+import org.skep.protocol.Service;
+import org.skep.protocol.Task;
+import org.skep.protocol.UsedMountSource;
+import org.skep.store.SpecsInUse;
+import org.skep.store.Transaction;
+import org.skep.store.View;
+
+/**
+ * Records the {@link MountSource sources} of started tasks. A service has the node on which each slot has last used a
+ * source. A node has the paths that Skep may have created, because a directory outlasts the service that created it.
+ */
+public record MountRecords(View view) {
+    /** Limits the size of a node object. */
+    private static final int MAX_CREATED_PATHS = 500;
+
+    public boolean isRecorded(Task task) {
+        return changedService(task).isEmpty() && changedNode(task).isEmpty();
+    }
+
+    public static void record(Transaction tx, Task task) {
+        new MountRecords(tx).changedService(task).ifPresent(tx::update);
+        new MountRecords(tx).changedNode(task).ifPresent(tx::update);
+    }
+
+    /** Gives a service that has a new name or mode the records of the services that the same change has removed. */
+    public static void inherit(Transaction tx, List<Service> before, List<Service> after) {
+        List<UsedMountSource> left = before.stream()
+                .filter(old -> tx.services().get(old.getId()).isEmpty())
+                .flatMap(old -> old.getUsedSourcesList().stream())
+                .toList();
+        for (Service service : left.isEmpty() ? List.<Service>of() : after) {
+            Set<String> mounted = service.getSpec().getTask().getContainer().getMountsList().stream()
+                    .map(mount -> MountSource.normalize(mount.getSource()))
+                    .filter(any -> before.stream().noneMatch(old -> old.getId().equals(service.getId())))
+                    .collect(Collectors.toSet());
+            tx.update(service.toBuilder()
+                    .addAllUsedSources(left.stream()
+                            .filter(used -> mounted.contains(used.getSource()))
+                            .toList())
+                    .build());
+        }
+    }
+
+    private Optional<Node> changedNode(Task task) {
+        return view.nodes().get(task.getNodeId()).flatMap(node -> {
+            List<String> paths = Stream.concat(
+                            node.getCreatedPathsList().stream(),
+                            new MountSources(view)
+                                    .of(task).stream()
+                                            .filter(source ->
+                                                    source.isPath() && source.autoCreated() && !source.isSystemPath())
+                                            .map(MountSource::name))
+                    .distinct()
+                    .toList();
+            return paths.size() == node.getCreatedPathsCount()
+                    ? Optional.empty()
+                    : Optional.of(node.toBuilder()
+                            .clearCreatedPaths()
+                            .addAllCreatedPaths(
+                                    paths.subList(Math.max(0, paths.size() - MAX_CREATED_PATHS), paths.size()))
+                            .build());
+        });
+    }
+
+    /** The task of a global service never changes its node, and needs no record. */
+    private Optional<Service> changedService(Task task) {
+        Optional<Node> node = view.nodes().get(task.getNodeId());
+        return view.services()
+                .get(task.getServiceId())
+                .filter(any -> node.isPresent() && !new VolumeUse(view).isGlobal(task))
+                .flatMap(service -> Optional.of(withStart(service, task, node.get()))
+                        .filter(next -> !next.equals(service.getUsedSourcesList()))
+                        .map(next -> service.toBuilder()
+                                .clearUsedSources()
+                                .addAllUsedSources(next)
+                                .build()));
+    }
+
+    private List<UsedMountSource> withStart(Service service, Task task, Node node) {
+        MountSources sources = new MountSources(view);
+        Set<String> mounted = Stream.concat(sources.of(task).stream(), sources.volumesWithOtherWriters(task))
+                .filter(source -> !source.isSystemPath())
+                .map(MountSource::name)
+                .collect(Collectors.toSet());
+        Set<String> restorable = SpecsInUse.restorable(service)
+                .flatMap(spec ->
+                        sources.of(task.toBuilder().setSpec(spec.getTask()).build()).stream())
+                .map(MountSource::name)
+                .collect(Collectors.toSet());
+        Set<String> added = new TreeSet<>(mounted);
+        List<UsedMountSource> next = new ArrayList<>();
+        for (UsedMountSource used : service.getUsedSourcesList()) {
+            Set<Long> slots = new TreeSet<>(used.getSlotsList());
+            boolean isMounted = mounted.contains(used.getSource());
+            if (isMounted && used.getNodeId().equals(node.getId())) {
+                slots.add(task.getSlot());
+                added.remove(used.getSource());
+            } else if (isMounted || !restorable.contains(used.getSource())) {
+                slots.remove(task.getSlot());
+            }
+            if (!slots.isEmpty()) {
+                next.add(used.toBuilder().clearSlots().addAllSlots(slots).build());
+            }
+        }
+        added.forEach(source -> next.add(UsedMountSource.newBuilder()
+                .setSource(source)
+                .setNodeId(node.getId())
+                .setHostname(Names.of(node))
+                .addSlots(task.getSlot())
+                .build()));
+        return next;
+    }
+}
