@@ -16,7 +16,6 @@ import org.skep.api.runtime.SwarmImageName;
 import org.skep.api.swarm.NodeQueries;
 import org.skep.backups.node.AnonymousMounts;
 import org.skep.protocol.ContainerSpec;
-import org.skep.protocol.Driver;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Service;
@@ -26,6 +25,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.store.View;
+import org.skep.store.volume.MountKind;
 import org.skep.store.volume.VolumeUse;
 
 /** Finds the data of a swarm that a backup includes, and the data that a backup cannot include. */
@@ -55,19 +55,29 @@ public record DataInventory(View view) {
                         || !VolumeLocations.current(volume).isEmpty());
     }
 
-    public static boolean isExternal(Volume volume) {
-        return isExternal(VolumeLocations.driver(volume));
-    }
-
-    private static boolean isExternal(Driver driver) {
-        return !VolumeLocations.isTracked(driver)
-                && !driver.getOptionsOrDefault("type", "").equals("tmpfs");
+    /** Returns whether the volume's data is in storage that Skep does not manage. */
+    public boolean isExternal(Volume volume) {
+        return !VolumeLocations.isTracked(volume)
+                && hasData(Mount.newBuilder()
+                        .setType(Mount.Type.VOLUME)
+                        .setSource(Names.of(volume))
+                        .build());
     }
 
     /** Returns whether a mount has external storage but no volume object, as with a templated name. */
     public boolean isUnrecordedExternal(Mount mount) {
-        return isExternal(mount.getVolumeOptions().getDriverConfig())
-                && view.volumes().named(mount.getSource()).isEmpty();
+        return !VolumeLocations.isTracked(mount.getVolumeOptions().getDriverConfig())
+                && view.volumes().named(mount.getSource()).isEmpty()
+                && hasData(mount);
+    }
+
+    /** A restored service also needs the files that its tasks only read. */
+    private boolean hasData(Mount mount) {
+        return new VolumeUse(view)
+                        .classify(
+                                Task.getDefaultInstance(),
+                                mount.toBuilder().clearReadonly().build())
+                != MountKind.NO_DATA;
     }
 
     public List<Service> servicesOf(Volume volume) {
@@ -170,7 +180,7 @@ public record DataInventory(View view) {
     private List<String> uncoveredData(ContainerSpec container, Set<String> localImages) {
         List<String> data = new ArrayList<>();
         for (Mount mount : container.getMountsList()) {
-            if (mount.getType() == Mount.Type.BIND) {
+            if (mount.getType() == Mount.Type.BIND && hasData(mount)) {
                 data.add("bind mount " + mount.getSource());
             } else if (mount.getType() == Mount.Type.VOLUME && !VolumeUse.isNamed(mount)) {
                 data.add("anonymous volume " + mount.getTarget());

@@ -188,7 +188,7 @@ public record RestoredState(BackupContent backup) {
 
         changed.getBackupBuilder().clearRestoreNodeIds();
         awaitData(volume, backup.description().target(), changed);
-        if (rehearsal && DataInventory.isExternal(volume)) {
+        if (rehearsal && new DataInventory(backup.objects()).isExternal(volume)) {
             changed.getPendingRestoreBuilder()
                     .setObstacle("a rehearsal does not mount external storage, which the running swarm may use");
         }

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.skep.backups.SampleSwarm;
 import org.skep.backups.coverage.DataInventory.Uncovered;
 import org.skep.protocol.Annotations;
+import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Mount;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
@@ -34,6 +35,30 @@ class DataInventoryTest {
                         new Uncovered("volume cache", "the volume is excluded"),
                         new Uncovered("bind mount /srv/uploads", "used by services api, web"),
                         new Uncovered("node-local image web", "used by service web"));
+    }
+
+    @Test
+    void listsOnlyMountsWithDataOrFilesOfTheUser() {
+        ContainerSpec.Builder container = swarm.service("proxy").getContainerBuilder();
+        container.addMountsBuilder().setType(Mount.Type.BIND).setSource("/var/run/docker.sock");
+        container
+                .addMountsBuilder()
+                .setType(Mount.Type.BIND)
+                .setSource("/etc/proxy")
+                .setReadonly(true);
+        for (String type : List.of("tmpfs", "nfs")) {
+            container
+                    .addMountsBuilder()
+                    .setType(Mount.Type.VOLUME)
+                    .setSource(type + "-{{.Task.Slot}}")
+                    .getVolumeOptionsBuilder()
+                    .getDriverConfigBuilder()
+                    .putOptions("type", type);
+        }
+
+        assertThat(new DataInventory(swarm.backup().objects()).uncovered())
+                .extracting(Uncovered::name)
+                .containsExactly("bind mount /etc/proxy", "external volume nfs-{{.Task.Slot}}");
     }
 
     @Test
