@@ -1,6 +1,6 @@
 package org.skep.store.volume;
 
-/** Where the data of a mount is. {@link VolumeUse#classify} determines the kind. */
+/** The location of a mount's data. {@link VolumeUse#classify} determines the kind. */
 public enum MountKind {
     /** Memory, an anonymous volume, a read-only bind mount, or a path of the system. */
     NO_DATA,
