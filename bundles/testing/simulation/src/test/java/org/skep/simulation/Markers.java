@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.skep.api.runtime.TaskMount;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskSpec;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Data;
 import org.skep.simulation.host.DataObserver;
@@ -46,9 +48,10 @@ final class Markers implements DataObserver {
                         .isPresent();
     }
 
-    /** Skep cannot distinguish a directory that another service has filled from a copy that the user has made. */
-    static boolean hasOtherFiles(Host host, String source) {
-        return host.directories.containsKey(source)
+    /** With a constraint, the user can choose a directory that another service has filled. */
+    static boolean choosesOtherFiles(TaskSpec task, Host host, String source) {
+        return task.getPlacement().getConstraintsCount() > 0
+                && host.directories.containsKey(source)
                 && host.open(source).writes().contains(OTHER_WRITER);
     }
 
@@ -77,7 +80,12 @@ final class Markers implements DataObserver {
         } else if (!mount.target().equals(OWNER_TARGET)) {
             container.host.write(source, data.with(OTHER_WRITER));
         } else {
-            if (isGlobal || !isNewestOn(container.host, source) && hasOtherFiles(container.host, source)) {
+            TaskSpec spec = world.view()
+                    .tasks()
+                    .get(container.task.id())
+                    .map(Task::getSpec)
+                    .orElse(TaskSpec.getDefaultInstance());
+            if (isGlobal || !isNewestOn(container.host, source) && choosesOtherFiles(spec, container.host, source)) {
                 separate.add(source);
             } else {
                 world.require(isNewestOn(container.host, source), "a task starts on the newest data", container);

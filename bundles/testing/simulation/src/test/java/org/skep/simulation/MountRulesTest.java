@@ -159,6 +159,76 @@ class MountRulesTest {
     }
 
     @Test
+    void directoryThatUserHasCreatedIsACopyDespiteReader() {
+        second.open("/srv/db");
+        start(db("db", "volumes: ['/srv/db:/files']")
+                + "  agent: {image: agent, volumes: ['/srv/db:/b:ro'], deploy: {mode: global}}");
+
+        run("node drain --wait host1");
+
+        assertThat(hostsOf("db")).containsExactly("host2");
+    }
+
+    @Test
+    void directoryOfOtherWriterIsACopyOnlyWithConstraint() {
+        start(db("db", "volumes: ['/srv/db:/files']"));
+        run("service create --no-resolve-image --name worker --constraint node.hostname==host2"
+                + " --mount type=bind,source=/srv/db,target=/files,bind-create-src worker");
+
+        assertFails("node drain --wait host1", "bind mount /srv/db", "on node host2 for service worker", "constraint");
+
+        run("service update --constraint-add node.hostname==host2 app_db");
+        assertThat(hostsOf("db")).containsExactly("host2");
+    }
+
+    @Test
+    void readerOfDirectoryThatSkepHasCreatedFailsOver() {
+        start(db("db", "volumes: ['/srv/optional:/conf:ro']"));
+
+        first.powerOff(/* orderly= */ false);
+        world.time.advance(30);
+
+        assertThat(hostsOf("db")).containsExactly("host2");
+    }
+
+    @Test
+    void readerStaysWithFilesThatUserHasAdded() {
+        start(db("db", "volumes: ['/srv/optional:/conf:ro']"));
+        first.write("/srv/optional", first.open("/srv/optional").with("settings"));
+
+        assertFails("node drain --wait host1", "bind mount /srv/optional");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pause", "drain"})
+    void recreatedStackWaitsForNodeWithItsDirectory(String availability) {
+        start(db("db", BIND));
+        run("stack rm app");
+        run("node update --availability " + availability + " host1");
+
+        deploy(db("db", BIND));
+        assertThat(reasons()).contains("bind mount /srv/db on node host1", "skep.bind.relocate=empty");
+
+        run("node update --availability active host1");
+        world.time.advance(5);
+        assertThat(hostsOf("db")).containsExactly("host1");
+    }
+
+    @Test
+    void recreatedStackFindsItsNewestDirectory() {
+        start(db("db", "volumes: ['/srv/db:/files']"));
+        second.write("/srv/db", first.open("/srv/db"));
+        run("node drain --wait host1");
+        run("node update --availability active host1");
+        run("stack rm app");
+        run("service create -d --no-resolve-image --name load --replicas 3 --constraint node.hostname==host2 load");
+
+        deploy(db("db", "volumes: ['/srv/db:/files']"));
+
+        assertThat(hostsOf("db")).containsExactly("host2");
+    }
+
+    @Test
     void doctorReportsBindMountUntilServiceHasConstraint() {
         start(db("db", BIND));
         BindMountCheck check = new BindMountCheck(world.manager.control.store());
@@ -284,6 +354,10 @@ class MountRulesTest {
         return "  " + name + ": {image: db, " + keys + "}\n";
     }
 
+    private static String file(String services) {
+        return "services:\n" + services + "\nvolumes: {data: {}}";
+    }
+
     private void start(String services) {
         run("node update --availability pause host2");
         assertThat(deploy(services).succeeded()).isTrue();
@@ -293,7 +367,7 @@ class MountRulesTest {
     }
 
     private Clients.Result deploy(String services) {
-        Clients.Result result = world.run(Clients.ADMIN, DEPLOY, "services:\n" + services + "\nvolumes: {data: {}}");
+        Clients.Result result = world.run(Clients.ADMIN, DEPLOY, file(services));
         world.time.advance(3);
         return result;
     }

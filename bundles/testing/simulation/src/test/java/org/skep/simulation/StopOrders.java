@@ -123,7 +123,7 @@ final class StopOrders {
         world.require(
                 destinations.stream().anyMatch(host -> spec.getContainer().getMountsList().stream()
                         .allMatch(mount -> new HostRules(world).hasSource(host, mount)
-                                || Markers.hasOtherFiles(host, mount.getSource())
+                                || Markers.choosesOtherFiles(spec, host, mount.getSource())
                                 || awaitsMove && isLocalVolume(host, mount)
                                 || service.getSpec().hasGlobal()
                                         && mount.getTarget().equals(Markers.OWNER_TARGET))),

@@ -11,7 +11,6 @@ import java.util.Set;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
-import org.skep.protocol.Task;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.session.NodeRequestBroker;
@@ -21,7 +20,6 @@ import org.skep.protocol.volume.VolumeQuery;
 import org.skep.protocol.volume.VolumeReport;
 import org.skep.store.View;
 import org.skep.store.volume.MountSource;
-import org.skep.store.volume.MountSources;
 
 /** One request to each node, for the {@link MountSource sources} that the node has. */
 public final class MountSearch implements AutoCloseable {
@@ -65,42 +63,19 @@ public final class MountSearch implements AutoCloseable {
         }
     }
 
-    /** Returns a source that the task requires, and that the node lacks. */
-    public Optional<MountSource> findMissing(View view, Task task, String nodeId) {
-        MountSources sources = new MountSources(view);
-        return sources.required(task).stream()
-                .filter(source -> !sources.isLastUsedOn(task, source, nodeId))
-                .filter(source -> switch (state(source, nodeId)) {
-                    case PATH_PRESENT -> false;
-                    case PATH_EMPTY -> sources.isProtected(task, source) && hidesData(sources, task, source, nodeId);
-                    // An older node still rejects the task if the source is missing.
-                    case PATH_UNKNOWN -> source.autoCreated();
-                    default -> true;
-                })
-                .findFirst();
+    public boolean hasResponded(String nodeId) {
+        return response(nodeId).isPresent();
     }
 
-    /** An empty directory that a user has created is a choice, but a directory that Skep has created is not. */
-    private boolean hidesData(MountSources sources, Task task, MountSource source, String nodeId) {
-        return sources.mayBeCreatedOn(source, nodeId)
-                && switch (state(
-                        source, sources.lastUse(task, source).orElseThrow().getNodeId())) {
-                    case PATH_PRESENT -> true;
-                    case PATH_EMPTY -> false;
-                    // Replicas that have written nothing still fail over to the nodes of each other.
-                    default -> !source.holdsData() || !sources.isUsedByReplicaOn(task, source, nodeId);
-                };
-    }
-
-    public boolean hasContent(MountSource source, String nodeId) {
-        return state(source, nodeId) == HostPathState.PATH_PRESENT;
-    }
-
-    private HostPathState state(MountSource source, String nodeId) {
-        Optional<VolumeReport> response = Optional.ofNullable(requests.get(nodeId))
+    private Optional<VolumeReport> response(String nodeId) {
+        return Optional.ofNullable(requests.get(nodeId))
                 .flatMap(NodeRequest::response)
                 .map(FromNode::getVolumeReport)
                 .filter(found -> found.getProblem().isEmpty());
+    }
+
+    public HostPathState state(MountSource source, String nodeId) {
+        Optional<VolumeReport> response = response(nodeId);
         VolumeReport report = response.orElse(VolumeReport.getDefaultInstance());
         if (source.isPath()) {
             return report.getPathsOrDefault(

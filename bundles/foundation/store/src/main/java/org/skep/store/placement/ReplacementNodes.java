@@ -29,7 +29,6 @@ import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.MountSource;
-import org.skep.store.volume.MountSources;
 import org.skep.store.volume.VolumeUse;
 
 /**
@@ -82,7 +81,7 @@ final class ReplacementNodes {
                         .getMountsList()
                         .containsAll(spec.getTask().getContainer().getMountsList());
         return search.filter(any -> !isUnchanged)
-                .flatMap(found -> found.findMissing(view, replacement(old, spec), node.getId()));
+                .flatMap(found -> new SourceCopies(view, found, replacement(old, spec)).findMissing(node.getId()));
     }
 
     /** Returns why none of the nodes has the sources of the replacement's mounts. */
@@ -92,7 +91,8 @@ final class ReplacementNodes {
                                 .isEmpty())
                 ? Optional.empty()
                 : findMissingSource(old, spec, nodes.get(0))
-                        .map(source -> new MountSources(view).explainMissing(old, source));
+                        .map(source -> new SourceCopies(view, search.orElseThrow(), replacement(old, spec))
+                                .explainMissing(source, ""));
     }
 
     static boolean competesForRoom(ServiceSpec spec) {

@@ -18,19 +18,17 @@ import org.skep.store.View;
 
 /**
  * Records the {@link MountSource sources} of started tasks. A service has the node on which each slot has last used a
- * source. A node has the paths that Skep may have created, because a directory outlasts the service that created it.
+ * source. A node has its {@link NodePaths}.
  */
 public record MountRecords(View view) {
-    /** Limits the size of a node object. */
-    private static final int MAX_CREATED_PATHS = 500;
-
     public boolean isRecorded(Task task) {
         return changedService(task).isEmpty() && changedNode(task).isEmpty();
     }
 
     public static void record(Transaction tx, Task task) {
-        new MountRecords(tx).changedService(task).ifPresent(tx::update);
+        // The node's record depends on the service's previous record.
         new MountRecords(tx).changedNode(task).ifPresent(tx::update);
+        new MountRecords(tx).changedService(task).ifPresent(tx::update);
     }
 
     /** Gives a service that has a new name or mode the records of the services that the same change has removed. */
@@ -53,24 +51,17 @@ public record MountRecords(View view) {
     }
 
     private Optional<Node> changedNode(Task task) {
-        return view.nodes().get(task.getNodeId()).flatMap(node -> {
-            List<String> paths = Stream.concat(
-                            node.getCreatedPathsList().stream(),
-                            new MountSources(view)
-                                    .of(task).stream()
-                                            .filter(source ->
-                                                    source.isPath() && source.autoCreated() && !source.isSystemPath())
-                                            .map(MountSource::name))
-                    .distinct()
-                    .toList();
-            return paths.size() == node.getCreatedPathsCount()
-                    ? Optional.empty()
-                    : Optional.of(node.toBuilder()
-                            .clearCreatedPaths()
-                            .addAllCreatedPaths(
-                                    paths.subList(Math.max(0, paths.size() - MAX_CREATED_PATHS), paths.size()))
-                            .build());
-        });
+        List<MountSource> sources = new MountSources(view)
+                .of(task).stream()
+                        .filter(source -> source.isPath() && source.autoCreated() && !source.isSystemPath())
+                        .toList();
+        return view.nodes().get(task.getNodeId()).flatMap(node -> Optional.of(new NodePaths(node)
+                        .withStart(
+                                task,
+                                sources,
+                                source -> !new VolumeUse(view).isGlobal(task)
+                                        && !new MountSources(view).isLastUsedOn(task, source, node.getId())))
+                .filter(next -> !next.equals(node)));
     }
 
     /** The task of a global service never changes its node, and needs no record. */

@@ -55,11 +55,14 @@ public record MountSources(View view) {
 
     /** Returns whether the task waits for a node that has the source. */
     public boolean isProtected(Task task, MountSource source) {
-        return !source.isPath()
-                || lastUse(task, source).isPresent()
-                        && service(task)
-                                .filter(service -> !BindMounts.mayStartEmpty(service.getSpec()))
-                                .isPresent();
+        return !source.isPath() || lastUse(task, source).isPresent() && !mayStartEmpty(task);
+    }
+
+    public boolean mayStartEmpty(Task task) {
+        return service(task)
+                .map(Service::getSpec)
+                .map(BindMounts::mayStartEmpty)
+                .orElse(true);
     }
 
     /** Returns where the task's slot has last mounted the source. The task of a global service never changes its node. */
@@ -76,13 +79,6 @@ public record MountSources(View view) {
                 && lastUse(task, source)
                         .filter(used -> used.getNodeId().equals(nodeId))
                         .isPresent();
-    }
-
-    /** Returns whether a mount, for example that of a backup agent, may have created the path on the node. */
-    public boolean mayBeCreatedOn(MountSource source, String nodeId) {
-        return view.nodes().get(nodeId).stream()
-                .flatMap(node -> node.getCreatedPathsList().stream())
-                .anyMatch(path -> (path + "/").startsWith(source.name() + "/"));
     }
 
     /** Returns whether another replica of the task's service has last mounted the source on the node. */
@@ -106,28 +102,6 @@ public record MountSources(View view) {
         return use.ownVolumes(task).stream()
                 .filter(volume -> use.isWrittenByOtherService(volume, task))
                 .map(volume -> new MountSource(Names.of(volume), false, true));
-    }
-
-    public String explainMissing(Task task, MountSource source) {
-        return explainMissing(task, source, "");
-    }
-
-    /** Says that no suitable node has the source, and names the remedies, the safest first. */
-    public String explainMissing(Task task, MountSource source, String firstRemedy) {
-        String problem = lastUse(task, source)
-                .map(used -> "the task has used " + source + " on node " + used.getHostname()
-                        + ", and no other suitable node has its source")
-                .orElse("no suitable node has the source of " + source);
-        String remedies = !source.isPath()
-                ? "create the volume in the engine of a suitable node, and check its driver; to start without the"
-                        + " data, run \"volume update " + source.name() + " --relocate empty\""
-                : "copy the path to a suitable node"
-                        + (source.autoCreated()
-                                ? "; "
-                                        + BindMounts.startEmptyAdvice(
-                                                task.getServiceAnnotations().getName())
-                                : "");
-        return problem + "; " + firstRemedy + remedies;
     }
 
     private Stream<UsedMountSource> uses(Task task) {

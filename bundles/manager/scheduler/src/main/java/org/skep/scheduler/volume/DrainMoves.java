@@ -31,6 +31,7 @@ import org.skep.store.View;
 import org.skep.store.placement.MountSearch;
 import org.skep.store.placement.NodeFilter;
 import org.skep.store.placement.PlacementNode;
+import org.skep.store.placement.SourceCopies;
 import org.skep.store.placement.TaskRequirements;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.MountSources;
@@ -164,8 +165,9 @@ public final class DrainMoves {
         // A repeated drain must find a directory that the user has just copied.
         withSources.forEach(searches::forget);
         Function<PlacementNode, Optional<String>> missingSource = node -> withSources.stream()
-                .flatMap(task -> found.get(task).findMissing(view, task, node.nodeId()).stream()
-                        .map(missing -> new MountSources(view).explainMissing(task, missing)))
+                .map(task -> new SourceCopies(view, found.get(task), task))
+                .flatMap(copies ->
+                        copies.findMissing(node.nodeId()).map(missing -> copies.explainMissing(missing, "")).stream())
                 .findFirst();
         Optional<String> obstacle = findVersionObstacle(source, view)
                 .or(() -> tasks.stream()

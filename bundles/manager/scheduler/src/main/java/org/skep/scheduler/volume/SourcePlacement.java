@@ -11,6 +11,8 @@ import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
 import org.skep.protocol.UsedMountSource;
+import org.skep.protocol.placement.Outdated;
+import org.skep.protocol.volume.HostPathState;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.scheduler.selection.ImageAffinity;
@@ -23,9 +25,11 @@ import org.skep.store.View;
 import org.skep.store.placement.MountSearch;
 import org.skep.store.placement.NodeFilter;
 import org.skep.store.placement.PlacementNode;
+import org.skep.store.placement.SourceCopies;
 import org.skep.store.placement.TaskRequirements;
 import org.skep.store.volume.MountSource;
 import org.skep.store.volume.MountSources;
+import org.skep.store.volume.NodePaths;
 import org.skep.store.volume.VolumeUse;
 
 /** Decides where a pending task must run, or why it must wait, because of its {@link MountSource sources}. */
@@ -76,23 +80,30 @@ public record SourcePlacement(View view, NodeIndex index, RecentFailures failure
             return decision;
         }
         return searches.find(task, view)
-                .map(search -> search.findMissing(view, task, nodeId)
-                        .<Decision>map(source -> blocked(task, source))
+                .map(search -> new SourceCopies(view, search, task))
+                .map(copies -> copies.findMissing(nodeId)
+                        .<Decision>map(source -> blocked(copies, source))
                         .orElse(decision))
                 .orElseGet(Searching::new);
     }
 
-    /** The safest remedy is to run the task on its previous node again. */
-    private Blocked blocked(Task task, MountSource source) {
-        MountSources sources = new MountSources(view);
-        String remedy = sources.lastUse(task, source)
+    private Blocked blocked(SourceCopies copies, MountSource source) {
+        String remedy = new MountSources(view)
+                .lastUse(copies.task(), source)
                 .flatMap(used -> view.nodes().get(currentNodeId(used)))
-                .filter(node -> !PlacementNode.isAvailable(node))
-                .map(node -> node.getStatus().getState() == NodeStatus.State.READY
-                        ? "to use that node, run \"node update --availability active " + Names.of(node) + "\"; "
-                        : "the task starts when that node returns; ")
+                .map(SourcePlacement::returnAdvice)
                 .orElse("");
-        return new Blocked(sources.explainMissing(task, source, remedy), "");
+        return new Blocked(copies.explainMissing(source, remedy), "");
+    }
+
+    /** The safest remedy is to run the task on its previous node again. */
+    private static String returnAdvice(Node node) {
+        if (PlacementNode.isAvailable(node)) {
+            return "";
+        }
+        return node.getStatus().getState() == NodeStatus.State.READY
+                ? "to use that node, run \"node update --availability active " + Names.of(node) + "\"; "
+                : "the task starts when that node returns; ";
     }
 
     /** A task that only reads its sources leaves a node on which it keeps failing. */
@@ -133,27 +144,44 @@ public record SourcePlacement(View view, NodeIndex index, RecentFailures failure
 
     private Decision choose(Task task, TaskRequirements requirements, MountSearch search, Decision byVolumes) {
         MountSources sources = new MountSources(view);
+        SourceCopies copies = new SourceCopies(view, search, task);
         List<PlacementNode> suitable =
                 index.all().stream().filter(node -> canTake(node, requirements)).toList();
         List<PlacementNode> usable = suitable.stream()
-                .filter(node -> search.findMissing(view, task, node.nodeId()).isEmpty())
+                .filter(node -> copies.findMissing(node.nodeId()).isEmpty())
                 .toList();
         if (usable.isEmpty()) {
             // Without such a source, the node reports the error, as in swarm mode.
             return suitable.stream()
                     .filter(any -> sources.of(task).stream().anyMatch(source -> sources.isProtected(task, source)))
-                    .flatMap(node -> search.findMissing(view, task, node.nodeId()).stream())
+                    .flatMap(node -> copies.findMissing(node.nodeId()).stream())
                     .findFirst()
-                    .<Decision>map(source -> blocked(task, source))
+                    .<Decision>map(source -> blocked(copies, source))
                     .orElse(byVolumes);
         }
         // The only replica of a service that was removed and created again finds its data.
-        List<PlacementNode> withData = usable.stream()
-                .filter(node -> isOnlyReplica(task)
-                        && sources.of(task).stream()
-                                .anyMatch(source -> source.holdsData() && search.hasContent(source, node.nodeId())))
-                .toList();
-        List<PlacementNode> preferred = withData.isEmpty() ? usable : withData;
+        List<PlacementNode> preferred = usable;
+        for (MountSource source : sources.of(task)) {
+            if (!source.holdsData() || !isOnlyReplica(task)) {
+                continue;
+            }
+            Optional<Node> last = findEarlierNode(task, source, search);
+            List<PlacementNode> withData = preferred.stream()
+                    .filter(node -> search.state(source, node.nodeId()) == HostPathState.PATH_PRESENT)
+                    .toList();
+            List<PlacementNode> own = withData.stream()
+                    .filter(node -> last.filter(found -> found.getId().equals(node.nodeId()))
+                            .isPresent())
+                    .toList();
+            // A directory that Skep has created on another node has older data, or the data of another service.
+            List<PlacementNode> copied = withData.stream()
+                    .filter(node -> last.isEmpty() || !new NodePaths(node.node()).mayBeCreated(source))
+                    .toList();
+            if (last.isPresent() && own.isEmpty() && copied.isEmpty()) {
+                return new Blocked(copies.explainMissing(source, last.map(Names::of), returnAdvice(last.get())), "");
+            }
+            preferred = !own.isEmpty() ? own : copied.isEmpty() ? preferred : copied;
+        }
         if (preferred.size() == suitable.size()
                 || byVolumes instanceof OnNode chosen && preferred.contains(chosen.node())) {
             return byVolumes;
@@ -167,6 +195,21 @@ public record SourcePlacement(View view, NodeIndex index, RecentFailures failure
                         .thenComparingInt(node -> node.active(task.getServiceId()))
                         .thenComparingInt(PlacementNode::activeTasks)
                         .thenComparing(PlacementNode::nodeId)));
+    }
+
+    /** Returns the node on which a removed service with the same name has left files for a new replica. */
+    private Optional<Node> findEarlierNode(Task task, MountSource source, MountSearch search) {
+        MountSources sources = new MountSources(view);
+        if (sources.lastUse(task, source).isPresent() || sources.mayStartEmpty(task)) {
+            return Optional.empty();
+        }
+        return view.nodes().all().stream()
+                .filter(node -> new NodePaths(node).writtenSince(source, task).isPresent())
+                .max(Comparator.comparing(
+                        node -> new NodePaths(node).writtenSince(source, task).orElseThrow()))
+                .filter(node -> Outdated.meetsConstraints(node, task.getSpec()))
+                .filter(node -> !search.hasResponded(node.getId())
+                        || search.state(source, node.getId()) == HostPathState.PATH_PRESENT);
     }
 
     private boolean isOnlyReplica(Task task) {

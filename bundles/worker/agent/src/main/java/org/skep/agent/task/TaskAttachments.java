@@ -30,6 +30,8 @@ import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.placement.BindMounts;
+import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.worker.WorkerTask;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,6 +93,7 @@ public final class TaskAttachments {
      * @throws SkepException if a driver fails
      */
     void attach(TaskRecord record) throws InterruptedException {
+        recordMissingPaths(record);
         Task task = record.task();
         for (Mount mount : volumeMounts(task)) {
             try (DriverCallTracker.Scope call = beginCall(task, mount, "mount");
@@ -113,6 +116,23 @@ public final class TaskAttachments {
             }
         }
         networks.attach(record);
+    }
+
+    /** The leader must not take a directory that this task creates for a user's copy of other data. */
+    private void recordMissingPaths(TaskRecord record) throws InterruptedException {
+        for (Mount mount : record.task().getSpec().getContainer().getMountsList()) {
+            String path = mount.getSource();
+            if (mount.getBindOptions().getCreatemountpoint()
+                    && path.startsWith("/")
+                    && !BindMounts.isSystemPath(path)
+                    && !record.status().containsCreatesPaths(path)) {
+                boolean isMissing = volumes.describe(Path.of(path)) == HostPathState.PATH_MISSING;
+                record.update(builder -> {
+                    builder.getTaskBuilder().getStatusBuilder().putCreatesPaths(path, isMissing);
+                    return builder;
+                });
+            }
+        }
     }
 
     private DriverCallTracker.Scope beginCall(Task task, Mount mount, String verb) {

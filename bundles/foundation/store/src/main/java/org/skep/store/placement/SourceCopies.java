@@ -1,0 +1,128 @@
+package org.skep.store.placement;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.skep.protocol.Names;
+import org.skep.protocol.Node;
+import org.skep.protocol.Task;
+import org.skep.protocol.UsedMountSource;
+import org.skep.protocol.placement.BindMounts;
+import org.skep.protocol.placement.Outdated;
+import org.skep.protocol.volume.HostPathState;
+import org.skep.store.View;
+import org.skep.store.volume.MountSource;
+import org.skep.store.volume.MountSources;
+import org.skep.store.volume.NodePaths;
+
+/** Decides from the result of a search which nodes have the sources of one task. */
+public record SourceCopies(View view, MountSearch search, Task task) {
+
+    /** Returns a source that the task requires, and that the node lacks. */
+    public Optional<MountSource> findMissing(String nodeId) {
+        MountSources sources = new MountSources(view);
+        return sources.required(task).stream()
+                .filter(source -> !sources.isLastUsedOn(task, source, nodeId) && !isUsable(source, nodeId))
+                .findFirst();
+    }
+
+    private boolean isUsable(MountSource source, String nodeId) {
+        boolean isProtected = source.isPath() && new MountSources(view).isProtected(task, source);
+        return switch (search.state(source, nodeId)) {
+            case PATH_PRESENT -> !isProtected || findOtherWriter(source, nodeId).isEmpty();
+            case PATH_EMPTY -> !isProtected || !hidesData(source, nodeId);
+            // An older node rejects the task, or creates the directory. Only a writer could then lose data.
+            case PATH_UNKNOWN -> !source.autoCreated() || !source.holdsData();
+            default -> isProtected && source.autoCreated() && readsNothing(source);
+        };
+    }
+
+    /** With constraints that exclude the previous node, the user has chosen the directory of another node. */
+    private Optional<String> findOtherWriter(MountSource source, String nodeId) {
+        boolean isSentAway = lastUse(source)
+                .flatMap(used -> view.nodes().get(used.getNodeId()))
+                .map(previous -> !Outdated.meetsConstraints(previous, task.getSpec()))
+                .orElse(task.getSpec().getPlacement().getConstraintsCount() > 0);
+        return paths(nodeId).findOtherWriter(source, task).filter(any -> source.holdsData() && !isSentAway);
+    }
+
+    /** An empty directory that a user has created is a choice, but a directory that Skep has created is not. */
+    private boolean hidesData(MountSource source, String nodeId) {
+        return paths(nodeId).mayBeCreated(source)
+                && switch (search.state(source, lastNodeId(source))) {
+                    case PATH_PRESENT -> true;
+                    case PATH_EMPTY -> false;
+                    // Replicas that have written nothing still fail over to the nodes of each other.
+                    default ->
+                        source.holdsData()
+                                ? !new MountSources(view).isUsedByReplicaOn(task, source, nodeId)
+                                : !readsNothing(source);
+                };
+    }
+
+    /** Returns whether the task has only read an empty directory. */
+    private boolean readsNothing(MountSource source) {
+        String nodeId = lastNodeId(source);
+        return !source.holdsData()
+                && (search.hasResponded(nodeId)
+                        ? search.state(source, nodeId) == HostPathState.PATH_EMPTY
+                        : paths(nodeId).isCreatedAndUnwritten(source));
+    }
+
+    /** Says that no suitable node has the source, and names the remedies, the safest first. */
+    public String explainMissing(MountSource source, String firstRemedy) {
+        return explainMissing(source, lastUse(source).map(UsedMountSource::getHostname), firstRemedy);
+    }
+
+    /** @param hostname the node on which the task has used the source */
+    public String explainMissing(MountSource source, Optional<String> hostname, String firstRemedy) {
+        String problem = hostname.map(name -> "the task has used " + source + " on node " + name
+                        + ", and no other suitable node has its source")
+                .orElse("no suitable node has the source of " + source);
+        String remedies = !source.isPath()
+                ? "create the volume in the engine of a suitable node, and check its driver; to start without the"
+                        + " data, run \"volume update " + source.name() + " --relocate empty\""
+                : "copy the path to a suitable node"
+                        + (source.autoCreated()
+                                ? "; "
+                                        + BindMounts.startEmptyAdvice(
+                                                task.getServiceAnnotations().getName())
+                                : "");
+        String note = view.nodes().all().stream()
+                .filter(node -> source.isPath() && Outdated.meetsConstraints(node, task.getSpec()))
+                .filter(node -> !hostname.equals(Optional.of(Names.of(node))))
+                .flatMap(node -> explainRejection(source, node))
+                .sorted()
+                .findFirst()
+                .orElse("");
+        return problem + note + "; " + firstRemedy + remedies;
+    }
+
+    /** Explains why a directory that exists, or may exist, does not count. */
+    private Stream<String> explainRejection(MountSource source, Node node) {
+        String created = " (Skep has created the directory on node " + Names.of(node);
+        return switch (search.state(source, node.getId())) {
+            case PATH_PRESENT ->
+                findOtherWriter(source, node.getId())
+                        .map(service -> created + " for service " + service
+                                + "; to use that directory, select the node with a constraint)")
+                        .stream();
+            case PATH_EMPTY ->
+                Stream.of(created + ", and the directory is empty)")
+                        .filter(any -> new NodePaths(node).mayBeCreated(source));
+            case PATH_UNKNOWN -> Stream.of(" (node " + Names.of(node) + " must be upgraded to report its directories)");
+            default -> Stream.empty();
+        };
+    }
+
+    private Optional<UsedMountSource> lastUse(MountSource source) {
+        return new MountSources(view).lastUse(task, source);
+    }
+
+    private String lastNodeId(MountSource source) {
+        return lastUse(source).orElseThrow().getNodeId();
+    }
+
+    private NodePaths paths(String nodeId) {
+        return new NodePaths(view.nodes().get(nodeId).orElse(Node.getDefaultInstance()));
+    }
+}

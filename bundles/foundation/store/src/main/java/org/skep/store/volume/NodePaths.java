@@ -1,0 +1,110 @@
+package org.skep.store.volume;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.skep.protocol.MountedPath;
+import org.skep.protocol.MountedPath.Origin;
+import org.skep.protocol.Node;
+import org.skep.protocol.Task;
+import org.skep.protocol.Times;
+
+/**
+ * The history of a node's bind directories. A directory outlasts the service that has created it, and must not pass for
+ * a copy of another node's data.
+ */
+public record NodePaths(Node node) {
+    // These limits keep the node object small.
+    private static final int MAX_PATHS = 500;
+    private static final int MAX_WRITERS = 10;
+
+    /** Returns whether Skep may have created the directory, for example for a backup agent. */
+    public boolean mayBeCreated(MountSource source) {
+        return atOrBelow(source).anyMatch(path -> path.getOrigin() != Origin.EXISTED);
+    }
+
+    /** Returns whether Skep has created the directory, and no task could write to it. */
+    public boolean isCreatedAndUnwritten(MountSource source) {
+        return find(source).filter(path -> path.getOrigin() == Origin.CREATED).isPresent()
+                && atOrBelow(source).allMatch(path -> path.getWritersCount() == 0);
+    }
+
+    /** Returns when the task's service last came to this node to write to the source. */
+    public Optional<Instant> writtenSince(MountSource source, Task task) {
+        return find(source)
+                .map(path -> path.getWritersMap().get(serviceName(task)))
+                .map(Times::instant);
+    }
+
+    /** Returns a service whose files are in a directory that Skep has created, unless the task's service has used it. */
+    public Optional<String> findOtherWriter(MountSource source, Task task) {
+        return atOrBelow(source)
+                .filter(path -> path.getOrigin() == Origin.CREATED
+                        && writtenSince(source, task).isEmpty())
+                .flatMap(path -> path.getWritersMap().keySet().stream().sorted())
+                .findFirst();
+    }
+
+    /**
+     * Returns the node with the record of a task's start.
+     *
+     * @param isNewHere whether the task's slot has last used a source elsewhere
+     */
+    Node withStart(Task task, List<MountSource> sources, Predicate<MountSource> isNewHere) {
+        List<MountedPath> paths = new ArrayList<>(node.getMountedPathsList());
+        for (MountSource source : sources) {
+            Optional<MountedPath> earlier = paths.stream()
+                    .filter(path -> path.getPath().equals(source.name()))
+                    .findFirst();
+            Origin origin = origin(task, source);
+            MountedPath.Builder next = earlier.map(MountedPath::toBuilder)
+                    .orElse(MountedPath.newBuilder().setPath(source.name()).setOrigin(origin));
+            if (origin == Origin.CREATED) {
+                next.setOrigin(origin);
+            }
+            if (source.holdsData() && (isNewHere.test(source) || !next.containsWriters(serviceName(task)))) {
+                next.putWriters(serviceName(task), task.getMeta().getCreatedAt());
+            }
+            if (next.getWritersCount() > MAX_WRITERS) {
+                next.removeWriters(Collections.min(
+                                next.getWritersMap().entrySet(),
+                                Comparator.comparing(writer -> Times.instant(writer.getValue())))
+                        .getKey());
+            }
+            earlier.ifPresentOrElse(old -> paths.set(paths.indexOf(old), next.build()), () -> paths.add(next.build()));
+        }
+        return node.toBuilder()
+                .clearMountedPaths()
+                .addAllMountedPaths(paths.subList(Math.max(0, paths.size() - MAX_PATHS), paths.size()))
+                .build();
+    }
+
+    private static Origin origin(Task task, MountSource source) {
+        return task.getStatus().getCreatesPathsMap().entrySet().stream()
+                .filter(entry -> MountSource.normalize(entry.getKey()).equals(source.name()))
+                .map(entry -> entry.getValue() ? Origin.CREATED : Origin.EXISTED)
+                .findFirst()
+                .orElse(Origin.UNKNOWN);
+    }
+
+    private static String serviceName(Task task) {
+        return task.getServiceAnnotations().getName();
+    }
+
+    private Optional<MountedPath> find(MountSource source) {
+        return atOrBelow(source)
+                .filter(path -> path.getPath().equals(source.name()))
+                .findFirst();
+    }
+
+    /** A mount also creates the parents of its directory. */
+    private Stream<MountedPath> atOrBelow(MountSource source) {
+        return node.getMountedPathsList().stream()
+                .filter(path -> (path.getPath() + "/").startsWith(source.name() + "/"));
+    }
+}
