@@ -228,6 +228,13 @@ class MountRulesTest {
         assertThat(hostsOf("db")).containsExactly("host2");
     }
 
+    @ParameterizedTest
+    @CsvSource({"/run/media/disk/db, true", "/run/lock, false", "/etc/hostname, false"})
+    void onlyPathsWithDataGetAWarning(String path, boolean warns) {
+        assertThat(deploy(db("db", "volumes: ['" + path + ":/files']")).output().contains("WARNING"))
+                .isEqualTo(warns);
+    }
+
     @Test
     void doctorReportsBindMountUntilServiceHasConstraint() {
         start(db("db", BIND));
