@@ -1,5 +1,7 @@
 package org.skep.scheduler;
 
+import org.skep.protocol.TaskNames;
+import java.util.Optional;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -144,9 +146,14 @@ final class VolumeScheduling {
         List<Task> handled = new ArrayList<>();
         for (Task task : group.all()) {
             decisions.requireUnchangedVolumes(task, view);
-            DataPlacement.Decision decision = writers.findWait(task)
-                    .<DataPlacement.Decision>map(DataPlacement.Held::new)
-                    .orElseGet(() -> sources.decide(task, requirements, placement.decide(task, requirements)));
+            Optional<Task> writer = writers.find(task);
+            if (writer.isPresent()) {
+                handled.add(task);
+                waitingTaskIds.add(task.getId());
+                decisions.recordReason(task, "task " + TaskNames.of(writer.get()) + " still writes to the task's data", writer);
+                continue;
+            }
+            DataPlacement.Decision decision = sources.decide(task, requirements, placement.decide(task, requirements));
             if (decision instanceof DataPlacement.Anywhere) {
                 continue;
             }

@@ -236,6 +236,16 @@ class MountRulesTest {
     }
 
     @Test
+    void renameSucceedsAfterSlowStopOfPreviousWriter() {
+        first.stopSeconds = 25;
+        start(db("db", VOLUME + ", stop_grace_period: 30s"));
+
+        Clients.Result result = world.run(Clients.ADMIN, DEPLOY.replace(" -d", ""), file(db("postgres", VOLUME)));
+
+        assertThat(result.succeeded()).as(result.output()).isTrue();
+    }
+
+    @Test
     void doctorReportsBindMountUntilServiceHasConstraint() {
         start(db("db", BIND));
         BindMountCheck check = new BindMountCheck(world.manager.control.store());
@@ -317,7 +327,7 @@ class MountRulesTest {
         start(db("db", mount));
 
         assertThat(deploy(db("postgres", mount)).succeeded()).isTrue();
-        assertThat(reasons()).contains("waiting for task app_db.1 to stop");
+        assertThat(reasons()).contains("task app_db.1 still writes");
 
         world.time.advance(30);
         assertThat(hostsOf("postgres")).containsExactly("host1");

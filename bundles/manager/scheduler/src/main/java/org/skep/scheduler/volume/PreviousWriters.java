@@ -32,8 +32,8 @@ public final class PreviousWriters {
         this.view = view;
     }
 
-    /** Returns why the task must wait. */
-    public Optional<String> findWait(Task task) {
+    /** Returns a task that must stop first. */
+    public Optional<Task> find(Task task) {
         VolumeUse use = new VolumeUse(view);
         boolean startsFirst = view.services()
                 .get(task.getServiceId())
@@ -50,9 +50,7 @@ public final class PreviousWriters {
                                         || old.getDesiredState() == TaskState.REMOVE
                                                 && old.getSlot() == task.getSlot()
                                                 && (task.getNodeId().isEmpty()
-                                                        || task.getNodeId().equals(old.getNodeId())))
-                                .map(old -> "waiting for task " + TaskNames.of(old) + " to stop writing to "
-                                        + mount.getSource()))
+                                                        || task.getNodeId().equals(old.getNodeId()))))
                 .findFirst();
     }
 
