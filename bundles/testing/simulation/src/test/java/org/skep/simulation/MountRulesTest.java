@@ -246,6 +246,16 @@ class MountRulesTest {
     }
 
     @Test
+    void renameWithoutPruneWarnsAboutSecondWriter() {
+        String files = "volumes: ['data:/files']";
+        start(db("db", files));
+
+        assertThat(world.run(Clients.ADMIN, DEPLOY.replace(" --prune", ""), file(db("postgres", files)))
+                        .output())
+                .contains("WARNING! service app_db is not in the files", "app_data", "app_postgres", "--prune");
+    }
+
+    @Test
     void doctorReportsBindMountUntilServiceHasConstraint() {
         start(db("db", BIND));
         BindMountCheck check = new BindMountCheck(world.manager.control.store());

@@ -1,5 +1,6 @@
 package org.skep.control.server.stack;
 
+import org.skep.store.placement.ServiceReplacement;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.util.ArrayList;
@@ -119,6 +120,8 @@ public final class StackDeployment {
         }
         deployServices(spec.getServicesList(), mode);
         MountRecords.inherit(tx, before, members.services());
+        ServiceReplacement.secondWriterWarnings(tx, before, spec.getServicesList())
+                .forEach(text -> addChange(StackChange.newBuilder().setWarning(text).build()));
         pruner.pruneUnused(removed);
         return changes();
     }
