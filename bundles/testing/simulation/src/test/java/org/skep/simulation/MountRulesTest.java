@@ -256,6 +256,24 @@ class MountRulesTest {
     }
 
     @Test
+    void unrelatedServiceWithSameImageIsNotARename() {
+        start(db("db", "environment: [SITE=blog]"));
+
+        assertThat(deploy(db("shop", "environment: [SITE=shop], depends_on: [cache]") + "  cache: {image: cache}").output())
+                .contains("Creating service app_shop");
+    }
+
+    @Test
+    void serviceIsRenamedWithItsDependency() {
+        start(db("db", VOLUME) + "  web: {image: web, depends_on: [db]}");
+
+        deploy(db("postgres", VOLUME) + "  site: {image: web, depends_on: [postgres]}");
+        world.time.advance(20);
+
+        assertThat(hostsOf("site")).hasSize(1);
+    }
+
+    @Test
     void doctorReportsBindMountUntilServiceHasConstraint() {
         start(db("db", BIND));
         BindMountCheck check = new BindMountCheck(world.manager.control.store());
@@ -357,7 +375,7 @@ class MountRulesTest {
 
         Clients.Result result = deploy(services);
 
-        assertThat(result.output()).contains("could not start again", "nothing has changed");
+        assertThat(result.output()).contains("could not start again", "nothing has changed", "service rm app_db");
         assertThat(result.succeeded()).isFalse();
         assertThat(world.observed.interrupted).isEmpty();
     }
@@ -372,6 +390,7 @@ class MountRulesTest {
 
         assertFails("stack rollback --dry-run app", "volume app_data");
         assertFails("stack rollback app", "volume app_data");
+        assertThat(world.run("stack rollback app").output()).doesNotContain("a name or a mode");
         assertFails("service rollback app_db", "volume app_data");
 
         assertThat(hostsOf("db")).containsExactly("host2");

@@ -1,5 +1,6 @@
 package org.skep.store.placement;
 
+import java.util.TreeMap;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,7 +46,7 @@ public final class ServiceReplacement extends Replacement {
     }
 
     /** @param before the stack's services before the change */
-    public static Replacement of(View view, List<Service> before, List<Service> after, boolean checksDependencies) {
+    public static ServiceReplacement of(View view, List<Service> before, List<Service> after, boolean checksDependencies) {
         List<Group> groups = new ArrayList<>();
         Map<String, Service> predecessors = new HashMap<>();
         Set<String> existing = before.stream().map(Service::getId).collect(Collectors.toSet());
@@ -65,6 +66,11 @@ public final class ServiceReplacement extends Replacement {
                     });
         }
         return new ServiceReplacement(view, groups, predecessors, checksDependencies);
+    }
+
+    /** Returns the names of the services that stop. */
+    public List<String> replacedServices() {
+        return predecessors.values().stream().map(Names::of).distinct().sorted().toList();
     }
 
     /** Checks only that a node can get each image, for services that replace no particular service. */
@@ -101,18 +107,22 @@ public final class ServiceReplacement extends Replacement {
         return spec.hasGlobal() || spec.getReplicated().getReplicas() > 0;
     }
 
-    /** A file does not say that a service was renamed, but the service keeps its image, its data or its ports. */
+    /** A file does not say that a service was renamed, but the service keeps its program, data, routes or ports. */
     private static boolean isSuccessor(Service old, ServiceSpec spec) {
         return !Collections.disjoint(identity(old.getSpec()), identity(spec));
     }
 
     private static Set<String> identity(ServiceSpec spec) {
         ContainerSpec container = spec.getTask().getContainer();
+        // The labels contain the routes.
+        Map<String, String> labels = new TreeMap<>(spec.getAnnotations().getLabelsMap());
+        labels.keySet().removeIf(key -> key.startsWith("com.docker."));
         return Stream.of(
                         Stream.of(
                                 "name " + spec.getAnnotations().getName(),
                                 "program " + container.getImage().replaceFirst("(:[^/@]*)?(@.*)?$", "")
-                                        + container.getCommandList() + container.getArgsList()),
+                                        + container.getCommandList() + container.getArgsList() + container.getEnvList()),
+ Stream.of(labels).filter(all -> !all.isEmpty()).map(all -> "labels " + all),
                         writableMounts(spec).map("data "::concat),
                         spec.getEndpoint().getPortsList().stream()
                                 .filter(port -> port.getPublishedPort() != 0)
@@ -190,8 +200,13 @@ public final class ServiceReplacement extends Replacement {
                         && after.getContainer()
                                 .getImage()
                                 .equals(before.getContainer().getImage()));
+        // A dependency that only gets a new name has its own check.
+        Service.Builder service = group.service().toBuilder();
+        service.getSpecBuilder().clearDependsOn().addAllDependsOn(group.spec().getDependsOnList().stream()
+                .filter(dependency -> groups.stream().noneMatch(other -> Names.of(other.service()).equals(dependency.getService())))
+                .toList());
         return new StartConditions(view)
-                .unmetCondition(group.service(), "", now)
+                .unmetCondition(service.build(), "", now)
                 .or(() -> Optional.of("the replacement waits for new pre-start steps")
                         .filter(any -> hasNewSteps))
                 .map(reason -> Verdict.blocked(Cause.DEPENDENCY, reason))

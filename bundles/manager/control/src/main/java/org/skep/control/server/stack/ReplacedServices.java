@@ -39,7 +39,7 @@ record ReplacedServices(String stack, List<Service> before, View view, List<Stac
         requireReady(ReplacementCheck.withoutRequests().evaluate(replacement(!automatic), now));
         for (Service service : rollback ? new StackMembers(stack, view).services() : List.<Service>of()) {
             ServiceReplacement.findSeparation(view, service).ifPresent(reason -> {
-                throw refused("service " + Names.of(service) + " could not start again, because " + reason);
+                throw refused("service " + Names.of(service) + " could not start again, because " + reason, "");
             });
         }
         return this;
@@ -82,11 +82,11 @@ record ReplacedServices(String stack, List<Service> before, View view, List<Stac
                 .toList();
         Verdict verdict = await(store, ServiceReplacement.ofImages(view, specs), PULL_TIMEOUT);
         if (verdict.isBlocked()) {
-            requireReady(verdict);
+            throw missingImage(verdict);
         }
     }
 
-    private Replacement replacement(boolean checksDependencies) {
+    private ServiceReplacement replacement(boolean checksDependencies) {
         return ServiceReplacement.of(view, before, new StackMembers(stack, view).services(), checksDependencies);
     }
 
@@ -101,24 +101,27 @@ record ReplacedServices(String stack, List<Service> before, View view, List<Stac
         }
     }
 
-    private static void requireReady(Verdict verdict) {
+    private void requireReady(Verdict verdict) {
         if (verdict.isBlocked() && verdict.cause() == Verdict.Cause.IMAGE) {
-            throw SkepException.state(
-                    "IMAGE_MISSING",
-                    "cannot replace running tasks, because no node can get the image of service " + verdict.service()
-                            + ": " + verdict.reason(),
-                    "nothing has changed; provide the image, or remove the running services first");
+            throw missingImage(verdict);
         }
         if (!verdict.isReady()) {
-            throw refused(verdict.describe());
+            throw refused(
+                    verdict.describe(),
+                    "; change a name or a mode in a separate deploy, after the other changes; to accept the"
+                            + " interruption, first run \"service rm " + String.join(" ", replacement(false).replacedServices()) + "\"");
         }
     }
 
-    private static SkepException refused(String reason) {
+    private static SkepException missingImage(Verdict verdict) {
         return SkepException.state(
-                "CANNOT_REPLACE",
-                "cannot stop running tasks: " + reason,
-                "nothing has changed; change a name or a mode in a separate deploy, after the other changes; to accept"
-                        + " the interruption, remove the running service with \"service rm\" first");
+                "IMAGE_MISSING",
+                "cannot replace running tasks, because no node can get the image of service " + verdict.service()
+                        + ": " + verdict.reason(),
+                "nothing has changed; provide the image, or remove the running services first");
+    }
+
+    private static SkepException refused(String reason, String advice) {
+        return SkepException.state("CANNOT_REPLACE", "cannot stop running tasks: " + reason, "nothing has changed" + advice);
     }
 }
