@@ -274,6 +274,17 @@ class MountRulesTest {
     }
 
     @Test
+    void updateKeepsTaskWhileEngineDoesNotFindItsVolume() {
+        world.hosts.forEach(host -> host.volumes.ofPlugin.add("app_data"));
+        start(db("db", VOLUME));
+        world.hosts.forEach(host -> host.volumes.ofPlugin.clear());
+
+        assertFails("service update --force app_db", "volume app_data");
+
+        assertThat(world.observed.interrupted).isEmpty();
+    }
+
+    @Test
     void doctorReportsBindMountUntilServiceHasConstraint() {
         start(db("db", BIND));
         BindMountCheck check = new BindMountCheck(world.manager.control.store());

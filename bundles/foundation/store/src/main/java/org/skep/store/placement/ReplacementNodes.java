@@ -73,15 +73,17 @@ final class ReplacementNodes {
                 .toList();
     }
 
-    /** Returns a source that the replacement would lack on the node. A node has the sources of the task that it runs. */
+    /** Returns a source that the replacement would lack on the node. A node has the paths of the task that it runs. */
     Optional<MountSource> findMissingSource(Task old, ServiceSpec spec, Node node) {
         boolean isUnchanged = node.getId().equals(old.getNodeId())
                 && old.getSpec()
                         .getContainer()
                         .getMountsList()
                         .containsAll(spec.getTask().getContainer().getMountsList());
-        return search.filter(any -> !isUnchanged)
-                .flatMap(found -> new SourceCopies(view, found, replacement(old, spec)).findMissing(node.getId()));
+        return search.stream()
+                .flatMap(found -> new SourceCopies(view, found, replacement(old, spec)).missing(node.getId()))
+                .filter(source -> !isUnchanged || !source.isPath())
+                .findFirst();
     }
 
     /** Returns why none of the nodes has the sources of the replacement's mounts. */

@@ -19,10 +19,13 @@ public record SourceCopies(View view, MountSearch search, Task task) {
 
     /** Returns a source that the task requires, and that the node lacks. */
     public Optional<MountSource> findMissing(String nodeId) {
+        return missing(nodeId).findFirst();
+    }
+
+    Stream<MountSource> missing(String nodeId) {
         MountSources sources = new MountSources(view);
         return sources.required(task).stream()
-                .filter(source -> !sources.isLastUsedOn(task, source, nodeId) && !isUsable(source, nodeId))
-                .findFirst();
+                .filter(source -> !sources.isLastUsedOn(task, source, nodeId) && !isUsable(source, nodeId));
     }
 
     private boolean isUsable(MountSource source, String nodeId) {
