@@ -16,7 +16,7 @@ public final class MoveProgressLine {
                     case COPYING -> "copying";
                     case STOPPING_TASKS -> "stopping the tasks";
                     case COPYING_CHANGES -> "copying the changes";
-                    case REMOVING_SOURCE -> "removing the old copy";
+                    case REMOVING_SOURCE -> "starting the tasks";
                     case COMPLETED -> "moved";
                     case FAILED -> "failed";
                 };
