@@ -1,5 +1,7 @@
 package org.skep.simulation;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -7,14 +9,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that no generated operation or fault separates a task from the data in its mounts. */
-@Tag("seeded")
 class MountRunTest {
 
     @Test
+    @Tag("seeded")
     void tasksKeepTheirData() throws IOException {
         MountRun.SEEDS.check(60).ifPresent(covered -> assertThat(covered)
                 .containsAll(MountFile.STORAGE)
                 .containsAll(MountFile.OTHER_USERS)
                 .contains("blog", "image", "constraint", "rename", "mode"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {100057, 100263})
+    void rareCombinationKeepsData(long seed) throws IOException {
+        assertThat(MountRun.SEEDS.run(seed).violations()).isEmpty();
     }
 }
