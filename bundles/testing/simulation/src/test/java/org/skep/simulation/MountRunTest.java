@@ -21,7 +21,7 @@ class MountRunTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {100057, 100263})
+    @ValueSource(longs = {100034, 100057, 100176, 100263})
     void rareCombinationKeepsData(long seed) throws IOException {
         assertThat(MountRun.SEEDS.run(seed).violations()).isEmpty();
     }

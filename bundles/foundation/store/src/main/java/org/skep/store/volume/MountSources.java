@@ -1,5 +1,7 @@
 package org.skep.store.volume;
 
+import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Node;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -92,8 +94,21 @@ public record MountSources(View view) {
     public Optional<String> lastNodeOfVolumes(Task task) {
         return volumesWithOtherWriters(task)
                 .flatMap(source -> lastUse(task, source).stream())
-                .map(UsedMountSource::getNodeId)
+                .map(this::currentNodeId)
                 .findFirst();
+    }
+
+    /** A host that has joined again has a new node, which must still report the source. */
+    public String currentNodeId(UsedMountSource used) {
+        return view.nodes()
+                .get(used.getNodeId())
+                .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN)
+                .or(() -> view.nodes().all().stream()
+                        .filter(node -> Names.of(node).equals(used.getHostname())
+                                && node.getStatus().getState() == NodeStatus.State.READY)
+                        .findFirst())
+                .map(Node::getId)
+                .orElse(used.getNodeId());
     }
 
     /** Such services may have separate data under one name, and a slot must find its own copy without a task history. */

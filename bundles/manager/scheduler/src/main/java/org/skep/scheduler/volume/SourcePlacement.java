@@ -90,7 +90,7 @@ public record SourcePlacement(View view, NodeIndex index, RecentFailures failure
     private Blocked blocked(SourceCopies copies, MountSource source) {
         String remedy = new MountSources(view)
                 .lastUse(copies.task(), source)
-                .flatMap(used -> view.nodes().get(currentNodeId(used)))
+                .flatMap(used -> view.nodes().get(new MountSources(view).currentNodeId(used)))
                 .map(SourcePlacement::returnAdvice)
                 .orElse("");
         return new Blocked(copies.explainMissing(source, remedy), "");
@@ -113,25 +113,12 @@ public record SourcePlacement(View view, NodeIndex index, RecentFailures failure
                 .filter(source -> sources.isProtected(task, source))
                 .sorted(Comparator.comparing(source -> !source.holdsData()))
                 .flatMap(source -> sources.lastUse(task, source).stream()
-                        .map(this::currentNodeId)
+                        .map(sources::currentNodeId)
                         .filter(id -> source.holdsData()
                                 || !failures.faultyNodes(requirements.key()).containsKey(id)))
                 .findFirst()
                 .flatMap(index::get)
                 .filter(PlacementNode::isKnown);
-    }
-
-    /** A host that has joined again has a new node, which must still report the source. */
-    private String currentNodeId(UsedMountSource used) {
-        return view.nodes()
-                .get(used.getNodeId())
-                .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN)
-                .or(() -> view.nodes().all().stream()
-                        .filter(node -> Names.of(node).equals(used.getHostname())
-                                && node.getStatus().getState() == NodeStatus.State.READY)
-                        .findFirst())
-                .map(Node::getId)
-                .orElse(used.getNodeId());
     }
 
     /** The node has yet to connect to a new leader, or the slot's previous task still has the room. */
