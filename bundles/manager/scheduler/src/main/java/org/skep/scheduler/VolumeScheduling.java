@@ -1,14 +1,14 @@
 package org.skep.scheduler;
 
-import org.skep.protocol.TaskNames;
-import java.util.Optional;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.skep.protocol.Task;
+import org.skep.protocol.TaskNames;
 import org.skep.protocol.Volume;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.scheduler.index.NodeIndex;
@@ -150,7 +150,8 @@ final class VolumeScheduling {
             if (writer.isPresent()) {
                 handled.add(task);
                 waitingTaskIds.add(task.getId());
-                decisions.recordReason(task, "task " + TaskNames.of(writer.get()) + " still writes to the task's data", writer);
+                decisions.recordReason(
+                        task, "task " + TaskNames.of(writer.get()) + " still writes to the task's data", writer);
                 continue;
             }
             DataPlacement.Decision decision = sources.decide(task, requirements, placement.decide(task, requirements));

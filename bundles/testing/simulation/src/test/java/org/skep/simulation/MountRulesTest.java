@@ -259,7 +259,8 @@ class MountRulesTest {
     void unrelatedServiceWithSameImageIsNotARename() {
         start(db("db", "environment: [SITE=blog]"));
 
-        assertThat(deploy(db("shop", "environment: [SITE=shop], depends_on: [cache]") + "  cache: {image: cache}").output())
+        assertThat(deploy(db("shop", "environment: [SITE=shop], depends_on: [cache]") + "  cache: {image: cache}")
+                        .output())
                 .contains("Creating service app_shop");
     }
 

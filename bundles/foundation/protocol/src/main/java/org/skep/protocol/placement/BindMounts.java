@@ -13,10 +13,10 @@ public final class BindMounts {
     private static final String EMPTY = "empty";
 
     /** Each host has its own sockets, devices and temporary files, which are not a service's data. */
-    private static final Pattern SYSTEM_PATH = Pattern.compile(
-            "/|/(dev|proc|sys|run|tmp|var/run|var/lib/docker/(containers|volumes)|lib/modules)/?"
+    private static final Pattern SYSTEM_PATH =
+            Pattern.compile("/|/(dev|proc|sys|run|tmp|var/run|var/lib/docker/(containers|volumes)|lib/modules)/?"
                     + "|/(dev|proc|sys|run|var/run)/(?!media/).*|/var/lib/docker/?|.*\\.sock"
- + "|/etc/(localtime|timezone|machine-id|hostname|hosts|resolv\\.conf|os-release)");
+                    + "|/etc/(localtime|timezone|machine-id|hostname|hosts|resolv\\.conf|os-release)");
 
     private BindMounts() {}
 

@@ -1,6 +1,5 @@
 package org.skep.store.placement;
 
-import java.util.TreeMap;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -46,7 +46,8 @@ public final class ServiceReplacement extends Replacement {
     }
 
     /** @param before the stack's services before the change */
-    public static ServiceReplacement of(View view, List<Service> before, List<Service> after, boolean checksDependencies) {
+    public static ServiceReplacement of(
+            View view, List<Service> before, List<Service> after, boolean checksDependencies) {
         List<Group> groups = new ArrayList<>();
         Map<String, Service> predecessors = new HashMap<>();
         Set<String> existing = before.stream().map(Service::getId).collect(Collectors.toSet());
@@ -121,8 +122,9 @@ public final class ServiceReplacement extends Replacement {
                         Stream.of(
                                 "name " + spec.getAnnotations().getName(),
                                 "program " + container.getImage().replaceFirst("(:[^/@]*)?(@.*)?$", "")
-                                        + container.getCommandList() + container.getArgsList() + container.getEnvList()),
- Stream.of(labels).filter(all -> !all.isEmpty()).map(all -> "labels " + all),
+                                        + container.getCommandList() + container.getArgsList()
+                                        + container.getEnvList()),
+                        Stream.of(labels).filter(all -> !all.isEmpty()).map(all -> "labels " + all),
                         writableMounts(spec).map("data "::concat),
                         spec.getEndpoint().getPortsList().stream()
                                 .filter(port -> port.getPublishedPort() != 0)
@@ -140,16 +142,21 @@ public final class ServiceReplacement extends Replacement {
     /** Warns about a rename that leaves the old service running on the data of the new service. */
     public static Stream<String> secondWriterWarnings(View view, List<Service> before, List<ServiceSpec> deployed) {
         Set<String> oldNames = before.stream().map(Names::of).collect(Collectors.toSet());
-        Set<String> names = deployed.stream().map(spec -> spec.getAnnotations().getName()).collect(Collectors.toSet());
+        Set<String> names =
+                deployed.stream().map(spec -> spec.getAnnotations().getName()).collect(Collectors.toSet());
         return before.stream()
-                .filter(old -> !names.contains(Names.of(old)) && view.services().get(old.getId()).isPresent() && runsTasks(old.getSpec()))
+                .filter(old -> !names.contains(Names.of(old))
+                        && view.services().get(old.getId()).isPresent()
+                        && runsTasks(old.getSpec()))
                 .flatMap(old -> deployed.stream()
                         .filter(spec -> !oldNames.contains(spec.getAnnotations().getName()) && runsTasks(spec))
                         .flatMap(spec -> writableMounts(spec)
                                 .filter(writableMounts(old.getSpec()).toList()::contains)
-                                .map(mount -> "service " + Names.of(old) + " is not in the files, and writes to " + mount
-                                        + " beside the new service " + spec.getAnnotations().getName()
-                                        + "; to rename a service, use --prune")));
+                                .map(mount ->
+                                        "service " + Names.of(old) + " is not in the files, and writes to " + mount
+                                                + " beside the new service "
+                                                + spec.getAnnotations().getName()
+                                                + "; to rename a service, use --prune")));
     }
 
     /** Returns the old tasks as the first slots of the new service. The room of the old tasks counts as free anyway. */
@@ -202,9 +209,12 @@ public final class ServiceReplacement extends Replacement {
                                 .equals(before.getContainer().getImage()));
         // A dependency that only gets a new name has its own check.
         Service.Builder service = group.service().toBuilder();
-        service.getSpecBuilder().clearDependsOn().addAllDependsOn(group.spec().getDependsOnList().stream()
-                .filter(dependency -> groups.stream().noneMatch(other -> Names.of(other.service()).equals(dependency.getService())))
-                .toList());
+        service.getSpecBuilder()
+                .clearDependsOn()
+                .addAllDependsOn(group.spec().getDependsOnList().stream()
+                        .filter(dependency -> groups.stream()
+                                .noneMatch(other -> Names.of(other.service()).equals(dependency.getService())))
+                        .toList());
         return new StartConditions(view)
                 .unmetCondition(service.build(), "", now)
                 .or(() -> Optional.of("the replacement waits for new pre-start steps")

@@ -1,12 +1,12 @@
 package org.skep.store.volume;
 
-import org.skep.protocol.NodeStatus;
-import org.skep.protocol.Node;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.UsedMountSource;

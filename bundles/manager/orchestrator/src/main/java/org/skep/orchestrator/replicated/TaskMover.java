@@ -264,9 +264,10 @@ public final class TaskMover implements Reconciler {
     private static void finish(Transaction tx, Move move, View view, Instant now) {
         Optional<Task> from = tx.tasks().get(move.original().getId());
         // A replacement that is bound to a node which cannot take it would wait forever.
-        boolean keepReplacement =
-                move.replacement().filter(to -> !TaskStates.hasEnded(to) && (move.isDrain() || !TaskStates.isUnassigned(to))).isPresent()
-                        && (move.hasSucceeded(now) || !isRunningInPlace(move.original(), view));
+        boolean keepReplacement = move.replacement()
+                        .filter(to -> !TaskStates.hasEnded(to) && (move.isDrain() || !TaskStates.isUnassigned(to)))
+                        .isPresent()
+                && (move.hasSucceeded(now) || !isRunningInPlace(move.original(), view));
         from.ifPresent(task -> {
             Task.Builder unmarked = task.toBuilder().clearRelocation();
             if (keepReplacement && TaskStates.isActive(task)) {

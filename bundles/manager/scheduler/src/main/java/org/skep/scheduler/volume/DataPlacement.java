@@ -92,7 +92,8 @@ public final class DataPlacement {
         }
         // After a restore of the swarm, the slot's last task may be older than the data on another node.
         boolean decided = own.stream().noneMatch(Volume::getUndecided);
-        Optional<String> previousNodeId = new MountSources(view).lastNodeOfVolumes(task)
+        Optional<String> previousNodeId = new MountSources(view)
+                .lastNodeOfVolumes(task)
                 .or(() -> affinity.findPreviousTask(task).map(Task::getNodeId))
                 .filter(id -> decided);
         Optional<PlacementNode> previous = (decided && affinity.hasLocalData(task)

@@ -8,7 +8,6 @@ import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.Task;
-import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
 import org.skep.store.TableIndex;
 import org.skep.store.View;

@@ -10,7 +10,6 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
-import org.skep.protocol.UsedMountSource;
 import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.volume.HostPathState;
 import org.skep.scheduler.index.NodeIndex;

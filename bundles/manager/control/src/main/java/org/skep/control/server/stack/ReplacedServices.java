@@ -109,19 +109,21 @@ record ReplacedServices(String stack, List<Service> before, View view, List<Stac
             throw refused(
                     verdict.describe(),
                     "; change a name or a mode in a separate deploy, after the other changes; to accept the"
-                            + " interruption, first run \"service rm " + String.join(" ", replacement(false).replacedServices()) + "\"");
+                            + " interruption, first run \"service rm "
+                            + String.join(" ", replacement(false).replacedServices()) + "\"");
         }
     }
 
     private static SkepException missingImage(Verdict verdict) {
         return SkepException.state(
                 "IMAGE_MISSING",
-                "cannot replace running tasks, because no node can get the image of service " + verdict.service()
-                        + ": " + verdict.reason(),
+                "cannot replace running tasks, because no node can get the image of service " + verdict.service() + ": "
+                        + verdict.reason(),
                 "nothing has changed; provide the image, or remove the running services first");
     }
 
     private static SkepException refused(String reason, String advice) {
-        return SkepException.state("CANNOT_REPLACE", "cannot stop running tasks: " + reason, "nothing has changed" + advice);
+        return SkepException.state(
+                "CANNOT_REPLACE", "cannot stop running tasks: " + reason, "nothing has changed" + advice);
     }
 }

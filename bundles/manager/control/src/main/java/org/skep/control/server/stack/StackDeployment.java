@@ -1,6 +1,5 @@
 package org.skep.control.server.stack;
 
-import org.skep.store.placement.ServiceReplacement;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.util.ArrayList;
@@ -58,6 +57,7 @@ import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.store.JobVersions;
 import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
+import org.skep.store.placement.ServiceReplacement;
 import org.skep.store.volume.MountRecords;
 
 /** Creates and updates the objects of a stack within one transaction. */
@@ -121,7 +121,8 @@ public final class StackDeployment {
         deployServices(spec.getServicesList(), mode);
         MountRecords.inherit(tx, before, members.services());
         ServiceReplacement.secondWriterWarnings(tx, before, spec.getServicesList())
-                .forEach(text -> addChange(StackChange.newBuilder().setWarning(text).build()));
+                .forEach(text ->
+                        addChange(StackChange.newBuilder().setWarning(text).build()));
         pruner.pruneUnused(removed);
         return changes();
     }
