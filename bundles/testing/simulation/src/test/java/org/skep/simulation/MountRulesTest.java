@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.control.server.volume.UnusedDataCheck;
+import org.skep.protocol.Node;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.simulation.host.Host;
@@ -172,8 +173,7 @@ class MountRulesTest {
     @Test
     void directoryOfOtherWriterIsACopyOnlyWithConstraint() {
         start(db("db", "volumes: ['/srv/db:/files']"));
-        run("service create --no-resolve-image --name worker --constraint node.hostname==host2"
-                + " --mount type=bind,source=/srv/db,target=/files,bind-create-src worker");
+        startWorkerOnSecondHost("/srv/db");
 
         assertFails("node drain --wait host1", "bind mount /srv/db", "on node host2 for service worker", "constraint");
 
@@ -182,7 +182,40 @@ class MountRulesTest {
     }
 
     @Test
-    void readerOfDirectoryThatSkepHasCreatedFailsOver() {
+    void directoryOfOtherWriterFromEarlierVersionIsNotACopy() {
+        start(db("db", "volumes: ['/srv/db:/files']"));
+        startWorkerOnSecondHost("/srv/db");
+        world.manager.store.write(tx -> {
+            Node.Builder node = tx.nodes().get(second.nodeId).orElseThrow().toBuilder();
+            node.getMountedPathsBuilder(0).clearOrigin();
+            tx.update(node.build());
+        });
+
+        assertFails("node drain --wait host1", "on node host2 for service worker");
+    }
+
+    @Test
+    void writersOnSharedStorageFailOver() {
+        startWorkerOnSecondHost("/mnt/db");
+        start(db("db", "volumes: ['/mnt/db:/files']"));
+
+        first.powerOff(/* orderly= */ false);
+        world.time.advance(30);
+
+        assertThat(hostsOf("db")).containsExactly("host2");
+    }
+
+    private void startWorkerOnSecondHost(String path) {
+        run("service create --no-resolve-image --name worker --constraint node.hostname==host2"
+                + " --mount type=bind,source=" + path + ",target=/files,bind-create-src worker");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void readerOfEmptyDirectoryFailsOver(boolean createdByUser) {
+        if (createdByUser) {
+            first.open("/srv/optional");
+        }
         start(db("db", "volumes: ['/srv/optional:/conf:ro']"));
 
         first.powerOff(/* orderly= */ false);

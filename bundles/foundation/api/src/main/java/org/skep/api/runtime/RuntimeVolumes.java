@@ -32,6 +32,11 @@ public interface RuntimeVolumes {
         return PathStatus.of(path);
     }
 
+    /** Returns the result of {@link SharedPaths#identify} for a path on the engine's host. */
+    default String identifyPath(Path path) {
+        return SharedPaths.identify(path);
+    }
+
     /** Returns the names of the runtime's volume drivers. */
     List<String> drivers() throws InterruptedException;
 

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.skep.api.runtime.SharedPaths;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
@@ -61,6 +62,21 @@ public final class MountSearch implements AutoCloseable {
         for (Instant now = start; !isDone(now); now = now.plus(POLL_INTERVAL)) {
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
+    }
+
+    /** Returns whether the node's directory is on shared storage. */
+    boolean isShared(MountSource source, String nodeId) {
+        String id = pathId(source, nodeId);
+        return id.equals(SharedPaths.NETWORK)
+                || !id.isEmpty()
+                        && requests.keySet().stream()
+                                .anyMatch(other -> !other.equals(nodeId) && id.equals(pathId(source, other)));
+    }
+
+    private String pathId(MountSource source, String nodeId) {
+        return response(nodeId)
+                .map(report -> report.getPathIdsOrDefault(source.name(), ""))
+                .orElse("");
     }
 
     public boolean hasResponded(String nodeId) {

@@ -29,13 +29,18 @@ public record SourceCopies(View view, MountSearch search, Task task) {
     }
 
     private boolean isUsable(MountSource source, String nodeId) {
-        boolean isProtected = source.isPath() && new MountSources(view).isProtected(task, source);
+        boolean isProtected =
+                source.isPath() && new MountSources(view).isProtected(task, source) && !search.isShared(source, nodeId);
         return switch (search.state(source, nodeId)) {
             case PATH_PRESENT -> !isProtected || findOtherWriter(source, nodeId).isEmpty();
             case PATH_EMPTY -> !isProtected || !hidesData(source, nodeId);
             // An older node rejects the task, or creates the directory. Only a writer could then lose data.
             case PATH_UNKNOWN -> !source.autoCreated() || !source.holdsData();
-            default -> isProtected && source.autoCreated() && readsNothing(source);
+            default ->
+                source.isPath()
+                        && new MountSources(view).isProtected(task, source)
+                        && source.autoCreated()
+                        && readsNothing(source);
         };
     }
 
@@ -62,13 +67,18 @@ public record SourceCopies(View view, MountSearch search, Task task) {
                 };
     }
 
-    /** Returns whether the task has only read an empty directory. */
+    /** Returns whether the task only reads the source, and no files are known to be there. */
     private boolean readsNothing(MountSource source) {
         String nodeId = lastNodeId(source);
         return !source.holdsData()
                 && (search.hasResponded(nodeId)
-                        ? search.state(source, nodeId) == HostPathState.PATH_EMPTY
-                        : paths(nodeId).isCreatedAndUnwritten(source));
+                        ? search.state(source, nodeId) != HostPathState.PATH_PRESENT
+                        : !paths(nodeId).hasFiles(source));
+    }
+
+    /** Returns whether the node's files are neither older data of the task's service, nor the data of another service. */
+    public boolean isCopy(MountSource source, String nodeId) {
+        return search.isShared(source, nodeId) || !paths(nodeId).mayBeCreated(source);
     }
 
     /** Says that no suitable node has the source, and names the remedies, the safest first. */
@@ -102,7 +112,7 @@ public record SourceCopies(View view, MountSearch search, Task task) {
 
     /** Explains why a directory that exists, or may exist, does not count. */
     private Stream<String> explainRejection(MountSource source, Node node) {
-        String created = " (Skep has created the directory on node " + Names.of(node);
+        String created = " (Skep may have created the directory on node " + Names.of(node);
         return switch (search.state(source, node.getId())) {
             case PATH_PRESENT ->
                 findOtherWriter(source, node.getId())

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -13,6 +14,7 @@ import org.skep.protocol.MountedPath.Origin;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.Times;
+import org.skep.protocol.volume.HostPathState;
 
 /**
  * The history of a node's bind directories. A directory outlasts the service that has created it, and must not pass for
@@ -28,10 +30,9 @@ public record NodePaths(Node node) {
         return atOrBelow(source).anyMatch(path -> path.getOrigin() != Origin.EXISTED);
     }
 
-    /** Returns whether Skep has created the directory, and no task could write to it. */
-    public boolean isCreatedAndUnwritten(MountSource source) {
-        return find(source).filter(path -> path.getOrigin() == Origin.CREATED).isPresent()
-                && atOrBelow(source).allMatch(path -> path.getWritersCount() == 0);
+    /** Returns whether the directory had files when a task last started, or a task can write to the directory. */
+    public boolean hasFiles(MountSource source) {
+        return atOrBelow(source).anyMatch(path -> path.getHadFiles() || path.getWritersCount() > 0);
     }
 
     /** Returns when the task's service last came to this node to write to the source. */
@@ -41,10 +42,10 @@ public record NodePaths(Node node) {
                 .map(Times::instant);
     }
 
-    /** Returns a service whose files are in a directory that Skep has created, unless the task's service has used it. */
+    /** Returns a service whose files are in a directory that Skep may have created, unless the task's service has used it. */
     public Optional<String> findOtherWriter(MountSource source, Task task) {
         return atOrBelow(source)
-                .filter(path -> path.getOrigin() == Origin.CREATED
+                .filter(path -> path.getOrigin() != Origin.EXISTED
                         && writtenSince(source, task).isEmpty())
                 .flatMap(path -> path.getWritersMap().keySet().stream().sorted())
                 .findFirst();
@@ -61,9 +62,18 @@ public record NodePaths(Node node) {
             Optional<MountedPath> earlier = paths.stream()
                     .filter(path -> path.getPath().equals(source.name()))
                     .findFirst();
-            Origin origin = origin(task, source);
+            HostPathState state = stateBeforeStart(task, source);
+            Origin origin =
+                    switch (state) {
+                        case PATH_MISSING -> Origin.CREATED;
+                        case PATH_EMPTY, PATH_PRESENT -> Origin.EXISTED;
+                        default -> Origin.UNKNOWN;
+                    };
             MountedPath.Builder next = earlier.map(MountedPath::toBuilder)
                     .orElse(MountedPath.newBuilder().setPath(source.name()).setOrigin(origin));
+            if (origin != Origin.UNKNOWN) {
+                next.setHadFiles(state == HostPathState.PATH_PRESENT);
+            }
             if (origin == Origin.CREATED) {
                 next.setOrigin(origin);
             }
@@ -84,12 +94,12 @@ public record NodePaths(Node node) {
                 .build();
     }
 
-    private static Origin origin(Task task, MountSource source) {
-        return task.getStatus().getCreatesPathsMap().entrySet().stream()
+    private static HostPathState stateBeforeStart(Task task, MountSource source) {
+        return task.getStatus().getPathsBeforeStartMap().entrySet().stream()
                 .filter(entry -> MountSource.normalize(entry.getKey()).equals(source.name()))
-                .map(entry -> entry.getValue() ? Origin.CREATED : Origin.EXISTED)
+                .map(Map.Entry::getValue)
                 .findFirst()
-                .orElse(Origin.UNKNOWN);
+                .orElse(HostPathState.PATH_UNKNOWN);
     }
 
     private static String serviceName(Task task) {

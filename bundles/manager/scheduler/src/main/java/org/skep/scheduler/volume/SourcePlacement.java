@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -155,13 +156,12 @@ public record SourcePlacement(View view, NodeIndex index, RecentFailures failure
             List<PlacementNode> withData = preferred.stream()
                     .filter(node -> search.state(source, node.nodeId()) == HostPathState.PATH_PRESENT)
                     .toList();
-            List<PlacementNode> own = withData.stream()
+            List<PlacementNode> own = preferred.stream()
                     .filter(node -> last.filter(found -> found.getId().equals(node.nodeId()))
                             .isPresent())
                     .toList();
-            // A directory that Skep has created on another node has older data, or the data of another service.
             List<PlacementNode> copied = withData.stream()
-                    .filter(node -> last.isEmpty() || !new NodePaths(node.node()).mayBeCreated(source))
+                    .filter(node -> last.isEmpty() || copies.isCopy(source, node.nodeId()))
                     .toList();
             if (last.isPresent() && own.isEmpty() && copied.isEmpty()) {
                 return new Blocked(copies.explainMissing(source, last.map(Names::of), returnAdvice(last.get())), "");
@@ -195,7 +195,8 @@ public record SourcePlacement(View view, NodeIndex index, RecentFailures failure
                         node -> new NodePaths(node).writtenSince(source, task).orElseThrow()))
                 .filter(node -> Outdated.meetsConstraints(node, task.getSpec()))
                 .filter(node -> !search.hasResponded(node.getId())
-                        || search.state(source, node.getId()) == HostPathState.PATH_PRESENT);
+                        || Set.of(HostPathState.PATH_PRESENT, HostPathState.PATH_UNKNOWN)
+                                .contains(search.state(source, node.getId())));
     }
 
     private boolean isOnlyReplica(Task task) {

@@ -14,6 +14,7 @@ import org.skep.api.file.DirectoryTree;
 import org.skep.api.runtime.PathStatus;
 import org.skep.api.runtime.RuntimeVolume;
 import org.skep.api.runtime.RuntimeVolumes;
+import org.skep.api.runtime.SharedPaths;
 
 /** The volumes of a {@link SimulatedEngine}. Each has a real directory, which the agent inspects and marks. */
 public final class SimulatedVolumes implements RuntimeVolumes {
@@ -86,6 +87,11 @@ public final class SimulatedVolumes implements RuntimeVolumes {
         return host.read(path.toString())
                 .map(data -> data.writes().isEmpty() ? PathStatus.EMPTY : PathStatus.PRESENT)
                 .orElse(PathStatus.MISSING);
+    }
+
+    @Override
+    public String identifyPath(Path path) {
+        return path.startsWith(Host.SHARED_PATH) ? SharedPaths.NETWORK : "";
     }
 
     @Override

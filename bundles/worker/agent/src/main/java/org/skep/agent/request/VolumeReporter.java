@@ -43,9 +43,9 @@ public record VolumeReporter(TaskAttachments attachments) {
             }
             for (String path : query.getPathsList()) {
                 // With the lock, a file system that hangs blocks only one thread, however often the leader asks.
-                report.putPaths(path, attachments.withUsers(path, none -> attachments
-                        .volumes()
-                        .describe(Path.of(path))));
+                attachments.withUsers(path, none -> report.putPaths(
+                                path, attachments.volumes().describe(Path.of(path)))
+                        .putPathIds(path, attachments.volumes().identify(Path.of(path))));
             }
         } catch (RuntimeException | LinkageError e) {
             LOG.debug("cannot report on volumes", e);

@@ -93,7 +93,7 @@ public final class TaskAttachments {
      * @throws SkepException if a driver fails
      */
     void attach(TaskRecord record) throws InterruptedException {
-        recordMissingPaths(record);
+        recordPaths(record);
         Task task = record.task();
         for (Mount mount : volumeMounts(task)) {
             try (DriverCallTracker.Scope call = beginCall(task, mount, "mount");
@@ -119,16 +119,16 @@ public final class TaskAttachments {
     }
 
     /** The leader must not take a directory that this task creates for a user's copy of other data. */
-    private void recordMissingPaths(TaskRecord record) throws InterruptedException {
+    private void recordPaths(TaskRecord record) throws InterruptedException {
         for (Mount mount : record.task().getSpec().getContainer().getMountsList()) {
             String path = mount.getSource();
             if (mount.getBindOptions().getCreatemountpoint()
                     && path.startsWith("/")
                     && !BindMounts.isSystemPath(path)
-                    && !record.status().containsCreatesPaths(path)) {
-                boolean isMissing = volumes.describe(Path.of(path)) == HostPathState.PATH_MISSING;
+                    && !record.status().containsPathsBeforeStart(path)) {
+                HostPathState state = volumes.describe(Path.of(path));
                 record.update(builder -> {
-                    builder.getTaskBuilder().getStatusBuilder().putCreatesPaths(path, isMissing);
+                    builder.getTaskBuilder().getStatusBuilder().putPathsBeforeStart(path, state);
                     return builder;
                 });
             }

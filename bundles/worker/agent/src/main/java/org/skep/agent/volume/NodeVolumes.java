@@ -17,6 +17,7 @@ import org.skep.api.file.IoReasons;
 import org.skep.api.runtime.PathStatus;
 import org.skep.api.runtime.RuntimeVolume;
 import org.skep.api.runtime.RuntimeVolumes;
+import org.skep.api.runtime.SharedPaths;
 import org.skep.api.volume.VolumeDescription;
 import org.skep.api.volume.VolumeDriver;
 import org.skep.protocol.VolumeLocations;
@@ -115,6 +116,10 @@ public record NodeVolumes(DriverRegistry drivers) {
             case EMPTY -> HostPathState.PATH_EMPTY;
             case PRESENT -> HostPathState.PATH_PRESENT;
         };
+    }
+
+    public String identify(Path path) {
+        return engine().map(found -> found.identifyPath(path)).orElseGet(() -> SharedPaths.identify(path));
     }
 
     private interface MarkerAction {
