@@ -16,6 +16,7 @@ import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Host;
 import org.skep.store.Changes;
+import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeUse;
 
 /** Checks each order to stop a working task at the moment of the order, also during faults and other operations. */
@@ -100,6 +101,10 @@ final class StopOrders {
         List<Host> destinations = suitable.stream()
                 .filter(host -> !isDrained
                         || isHeld
+                        // An update replaces a task that blocks a drain on its own node.
+                        || host.equals(container.host)
+                                && !spec.equals(task.getSpec())
+                                && new DrainRules(world.view()).needsData(task)
                         || world.node(host).getAvailability() == NodeSpec.Availability.ACTIVE
                                 && isReady(host)
                                 && new HostRules(world).hasRoom(host, task))

@@ -121,7 +121,7 @@ public record SourceCopies(View view, MountSearch search, Task task) {
                         .stream();
             case PATH_EMPTY ->
                 Stream.of(created + ", and the directory is empty)")
-                        .filter(any -> new NodePaths(node).mayBeCreated(source));
+                        .filter(any -> new NodePaths(view, node).mayBeCreated(source));
             case PATH_UNKNOWN -> Stream.of(" (node " + Names.of(node) + " must be upgraded to report its directories)");
             default -> Stream.empty();
         };
@@ -136,6 +136,6 @@ public record SourceCopies(View view, MountSearch search, Task task) {
     }
 
     private NodePaths paths(String nodeId) {
-        return new NodePaths(view.nodes().get(nodeId).orElse(Node.getDefaultInstance()));
+        return new NodePaths(view, view.nodes().get(nodeId).orElse(Node.getDefaultInstance()));
     }
 }

@@ -55,13 +55,16 @@ public record MountRecords(View view) {
                 .of(task).stream()
                         .filter(source -> source.isPath() && source.autoCreated() && !source.isSystemPath())
                         .toList();
-        return view.nodes().get(task.getNodeId()).flatMap(node -> Optional.of(new NodePaths(node)
-                        .withStart(
-                                task,
-                                sources,
-                                source -> !new VolumeUse(view).isGlobal(task)
-                                        && !new MountSources(view).isLastUsedOn(task, source, node.getId())))
-                .filter(next -> !next.equals(node)));
+        return view.nodes()
+                .get(task.getNodeId())
+                .filter(any -> !sources.isEmpty())
+                .flatMap(node -> Optional.of(new NodePaths(view, node)
+                                .withStart(
+                                        task,
+                                        sources,
+                                        source -> !new VolumeUse(view).isGlobal(task)
+                                                && !new MountSources(view).isLastUsedOn(task, source, node.getId())))
+                        .filter(next -> !next.equals(node)));
     }
 
     /** The task of a global service never changes its node, and needs no record. */

@@ -12,18 +12,54 @@ import java.util.stream.Stream;
 import org.skep.protocol.MountedPath;
 import org.skep.protocol.MountedPath.Origin;
 import org.skep.protocol.Node;
+import org.skep.protocol.NodeDescription;
+import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
 import org.skep.protocol.Times;
 import org.skep.protocol.volume.HostPathState;
+import org.skep.store.Transaction;
+import org.skep.store.View;
 
 /**
  * The history of a node's bind directories. A directory outlasts the service that has created it, and must not pass for
  * a copy of another node's data.
  */
-public record NodePaths(Node node) {
+public record NodePaths(View view, Node node) {
     // These limits keep the node object small.
     private static final int MAX_PATHS = 500;
     private static final int MAX_WRITERS = 10;
+    private static final int MAX_FORMER_HOSTS = 10;
+
+    /** Keeps the history of a removed node, whose host may join again. */
+    public static void keep(Transaction tx, Node removed) {
+        tx.cluster()
+                .filter(any -> removed.getMountedPathsCount() > 0)
+                .ifPresent(cluster -> tx.update(cluster.toBuilder()
+                        .clearFormerHosts()
+                        .addFormerHosts(Node.newBuilder()
+                                .setDescription(NodeDescription.newBuilder()
+                                        .setHostname(removed.getDescription().getHostname()))
+                                .addAllMountedPaths(removed.getMountedPathsList()))
+                        .addAllFormerHosts(cluster.getFormerHostsList().stream()
+                                .limit(MAX_FORMER_HOSTS - 1)
+                                .toList())
+                        .build()));
+    }
+
+    /** A host that has joined again has the directories of its former node. */
+    private List<MountedPath> paths() {
+        Stream<Node> former = Stream.concat(
+                view.nodes().all().stream().filter(other -> other.getStatus().getState() != NodeStatus.State.READY),
+                view.cluster().stream().flatMap(cluster -> cluster.getFormerHostsList().stream()));
+        return Stream.concat(Stream.of(node), former)
+                .filter(other -> other.getMountedPathsCount() > 0
+                        && other.getDescription()
+                                .getHostname()
+                                .equals(node.getDescription().getHostname()))
+                .findFirst()
+                .orElse(node)
+                .getMountedPathsList();
+    }
 
     /** Returns whether Skep may have created the directory, for example for a backup agent. */
     public boolean mayBeCreated(MountSource source) {
@@ -57,7 +93,7 @@ public record NodePaths(Node node) {
      * @param isNewHere whether the task's slot has last used a source elsewhere
      */
     Node withStart(Task task, List<MountSource> sources, Predicate<MountSource> isNewHere) {
-        List<MountedPath> paths = new ArrayList<>(node.getMountedPathsList());
+        List<MountedPath> paths = new ArrayList<>(paths());
         for (MountSource source : sources) {
             Optional<MountedPath> earlier = paths.stream()
                     .filter(path -> path.getPath().equals(source.name()))
@@ -114,7 +150,6 @@ public record NodePaths(Node node) {
 
     /** A mount also creates the parents of its directory. */
     private Stream<MountedPath> atOrBelow(MountSource source) {
-        return node.getMountedPathsList().stream()
-                .filter(path -> (path.getPath() + "/").startsWith(source.name() + "/"));
+        return paths().stream().filter(path -> (path.getPath() + "/").startsWith(source.name() + "/"));
     }
 }

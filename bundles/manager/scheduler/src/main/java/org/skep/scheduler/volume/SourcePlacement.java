@@ -190,9 +190,12 @@ public record SourcePlacement(View view, NodeIndex index, RecentFailures failure
             return Optional.empty();
         }
         return view.nodes().all().stream()
-                .filter(node -> new NodePaths(node).writtenSince(source, task).isPresent())
-                .max(Comparator.comparing(
-                        node -> new NodePaths(node).writtenSince(source, task).orElseThrow()))
+                .filter(node ->
+                        new NodePaths(view, node).writtenSince(source, task).isPresent())
+                .max(Comparator.comparing((Node node) -> new NodePaths(view, node)
+                                .writtenSince(source, task)
+                                .orElseThrow())
+                        .thenComparing(node -> search.hasResponded(node.getId())))
                 .filter(node -> Outdated.meetsConstraints(node, task.getSpec()))
                 .filter(node -> !search.hasResponded(node.getId())
                         || Set.of(HostPathState.PATH_PRESENT, HostPathState.PATH_UNKNOWN)
