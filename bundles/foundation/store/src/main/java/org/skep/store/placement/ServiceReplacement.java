@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.skep.protocol.ConfigReference;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -59,8 +59,9 @@ public final class ServiceReplacement extends Replacement {
             stopped.stream()
                     .filter(old -> !existing.contains(created.getId())
                             && runsTasks(created.getSpec())
-                            && isSuccessor(old, created.getSpec()))
-                    .min(Comparator.comparing(old -> !Names.of(old).equals(Names.of(created))))
+                            && maySucceed(old, created.getSpec()))
+                    .min(Comparator.comparing((Service old) -> !Names.of(old).equals(Names.of(created)))
+                            .thenComparing(old -> !isSuccessor(old, created.getSpec())))
                     .ifPresent(old -> {
                         predecessors.put(created.getId(), old);
                         groups.add(new Group(created, created.getSpec(), asTasksOf(created, runningTasks(view, old))));
@@ -109,22 +110,32 @@ public final class ServiceReplacement extends Replacement {
     }
 
     /** A file does not say that a service was renamed, but the service keeps its program, data, routes or ports. */
+    private static boolean maySucceed(Service old, ServiceSpec spec) {
+        return isSuccessor(old, spec) || program(old.getSpec()).equals(program(spec));
+    }
+
+    /** Unrelated services, such as two sites, can run the same program. */
     private static boolean isSuccessor(Service old, ServiceSpec spec) {
         return !Collections.disjoint(identity(old.getSpec()), identity(spec));
     }
 
+    private static String program(ServiceSpec spec) {
+        ContainerSpec container = spec.getTask().getContainer();
+        return container.getImage().replaceFirst("(:[^/@]*)?(@.*)?$", "")
+                + container.getCommandList()
+                + container.getArgsList();
+    }
+
     private static Set<String> identity(ServiceSpec spec) {
         ContainerSpec container = spec.getTask().getContainer();
-        // The labels contain the routes.
-        Map<String, String> labels = new TreeMap<>(spec.getAnnotations().getLabelsMap());
-        labels.keySet().removeIf(key -> key.startsWith("com.docker."));
         return Stream.of(
                         Stream.of(
                                 "name " + spec.getAnnotations().getName(),
-                                "program " + container.getImage().replaceFirst("(:[^/@]*)?(@.*)?$", "")
-                                        + container.getCommandList() + container.getArgsList()
-                                        + container.getEnvList()),
-                        Stream.of(labels).filter(all -> !all.isEmpty()).map(all -> "labels " + all),
+                                "program " + program(spec) + container.getEnvList() + container.getMountsList()
+                                        + container.getConfigsList().stream()
+                                                .map(ConfigReference::getConfigName)
+                                                .toList()),
+                        spec.getAnnotations().getTaskPortsList().stream().map(entry -> "route " + entry.getValue()),
                         writableMounts(spec).map("data "::concat),
                         spec.getEndpoint().getPortsList().stream()
                                 .filter(port -> port.getPublishedPort() != 0)
@@ -194,10 +205,10 @@ public final class ServiceReplacement extends Replacement {
         return spec.hasGlobal() ? all : super.destinationsOf(task, spec, all, nodes);
     }
 
-    /** A dependency or a new pre-start step may fail after the old tasks have stopped. */
+    /** A dependency or a new pre-start step may fail after the old tasks have stopped. Both may also succeed, so a doubtful rename passes. */
     @Override
     Verdict checkDependencies(Group group, Instant now) {
-        if (!checksDependencies) {
+        if (!checksDependencies || !isSuccessor(predecessors.get(group.service().getId()), group.spec())) {
             return Verdict.ready(List.of());
         }
         TaskSpec before = predecessors.get(group.service().getId()).getSpec().getTask();
