@@ -175,7 +175,7 @@ class MountRulesTest {
         start(db("db", "volumes: ['/srv/db:/files']"));
         startWorkerOnSecondHost("/srv/db");
 
-        assertFails("node drain --wait host1", "bind mount /srv/db", "on node host2 for service worker", "constraint");
+        assertFails("node drain --wait host1", "bind mount /srv/db", "on node host2 for another service", "constraint");
 
         run("service update --constraint-add node.hostname==host2 app_db");
         assertThat(hostsOf("db")).containsExactly("host2");
@@ -191,7 +191,7 @@ class MountRulesTest {
             tx.update(node.build());
         });
 
-        assertFails("node drain --wait host1", "on node host2 for service worker");
+        assertFails("node drain --wait host1", "on node host2 for another service");
     }
 
     @Test
@@ -248,6 +248,21 @@ class MountRulesTest {
     }
 
     @Test
+    void recreatedReplicasPreferTheirDirectories() {
+        start(db("db", "volumes: ['/srv/db:/files']"));
+        first.write("/srv/db", first.open("/srv/db").with("row"));
+        run("stack rm app");
+        run("service create -d --no-resolve-image --name load --replicas 3 --constraint node.hostname==host1 load");
+
+        deploy(db("db", "volumes: ['/srv/db:/files'], deploy: {replicas: 2}"));
+
+        assertThat(world.working("app_db"))
+                .filteredOn(task -> task.slot().endsWith(".1"))
+                .extracting(task -> task.host)
+                .containsExactly(first);
+    }
+
+    @Test
     void recreatedStackFindsItsNewestDirectory() {
         start(db("db", "volumes: ['/srv/db:/files']"));
         second.write("/srv/db", first.open("/srv/db"));
@@ -288,11 +303,12 @@ class MountRulesTest {
                 .contains("WARNING! service app_db is not in the files", "app_data", "app_postgres", "--prune");
     }
 
-    @Test
-    void unrelatedServiceWithSameImageIsNotARename() {
-        start(db("db", "environment: [SITE=blog]"));
+    @ParameterizedTest
+    @ValueSource(strings = {"environment: [SITE=%s]", "volumes: ['/srv/%s:/html:ro'], deploy: {labels: [backup=no]}"})
+    void unrelatedServiceWithSameImageIsNotARename(String keys) {
+        start(db("db", keys.formatted("blog")));
 
-        assertThat(deploy(db("shop", "environment: [SITE=shop], depends_on: [cache]") + "  cache: {image: cache}")
+        assertThat(deploy(db("shop", keys.formatted("shop") + ", depends_on: [cache]") + "  cache: {image: cache}")
                         .output())
                 .contains("Creating service app_shop");
     }

@@ -116,8 +116,9 @@ public record SourceCopies(View view, MountSearch search, Task task) {
         return switch (search.state(source, node.getId())) {
             case PATH_PRESENT ->
                 findOtherWriter(source, node.getId())
-                        .map(service -> created + " for service " + service
-                                + "; to use that directory, select the node with a constraint)")
+                        // The user may have no access to that service.
+                        .map(any -> created
+                                + " for another service; to use that directory, select the node with a constraint)")
                         .stream();
             case PATH_EMPTY ->
                 Stream.of(created + ", and the directory is empty)")

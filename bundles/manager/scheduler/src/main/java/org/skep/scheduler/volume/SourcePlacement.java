@@ -5,14 +5,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
-import org.skep.protocol.placement.Outdated;
-import org.skep.protocol.volume.HostPathState;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.scheduler.selection.ImageAffinity;
@@ -29,7 +25,6 @@ import org.skep.store.placement.SourceCopies;
 import org.skep.store.placement.TaskRequirements;
 import org.skep.store.volume.MountSource;
 import org.skep.store.volume.MountSources;
-import org.skep.store.volume.NodePaths;
 import org.skep.store.volume.VolumeUse;
 
 /** Decides where a pending task must run, or why it must wait, because of its {@link MountSource sources}. */
@@ -146,27 +141,14 @@ public record SourcePlacement(View view, NodeIndex index, RecentFailures failure
                     .<Decision>map(source -> blocked(copies, source))
                     .orElse(byVolumes);
         }
-        // The only replica of a service that was removed and created again finds its data.
         List<PlacementNode> preferred = usable;
         for (MountSource source : sources.of(task)) {
-            if (!source.holdsData() || !isOnlyReplica(task)) {
-                continue;
+            EarlierDirectories earlier = new EarlierDirectories(copies, source);
+            preferred = earlier.select(preferred);
+            if (preferred.isEmpty()) {
+                Node last = earlier.findLastNode().orElseThrow();
+                return new Blocked(copies.explainMissing(source, Optional.of(Names.of(last)), returnAdvice(last)), "");
             }
-            Optional<Node> last = findEarlierNode(task, source, search);
-            List<PlacementNode> withData = preferred.stream()
-                    .filter(node -> search.state(source, node.nodeId()) == HostPathState.PATH_PRESENT)
-                    .toList();
-            List<PlacementNode> own = preferred.stream()
-                    .filter(node -> last.filter(found -> found.getId().equals(node.nodeId()))
-                            .isPresent())
-                    .toList();
-            List<PlacementNode> copied = withData.stream()
-                    .filter(node -> last.isEmpty() || copies.isCopy(source, node.nodeId()))
-                    .toList();
-            if (last.isPresent() && own.isEmpty() && copied.isEmpty()) {
-                return new Blocked(copies.explainMissing(source, last.map(Names::of), returnAdvice(last.get())), "");
-            }
-            preferred = !own.isEmpty() ? own : copied.isEmpty() ? preferred : copied;
         }
         if (preferred.size() == suitable.size()
                 || byVolumes instanceof OnNode chosen && preferred.contains(chosen.node())) {
@@ -181,29 +163,6 @@ public record SourcePlacement(View view, NodeIndex index, RecentFailures failure
                         .thenComparingInt(node -> node.active(task.getServiceId()))
                         .thenComparingInt(PlacementNode::activeTasks)
                         .thenComparing(PlacementNode::nodeId)));
-    }
-
-    /** Returns the node on which a removed service with the same name has left files for a new replica. */
-    private Optional<Node> findEarlierNode(Task task, MountSource source, MountSearch search) {
-        MountSources sources = new MountSources(view);
-        if (sources.lastUse(task, source).isPresent() || sources.mayStartEmpty(task)) {
-            return Optional.empty();
-        }
-        return view.nodes().all().stream()
-                .filter(node ->
-                        new NodePaths(view, node).writtenSince(source, task).isPresent())
-                .max(Comparator.comparing((Node node) -> new NodePaths(view, node)
-                                .writtenSince(source, task)
-                                .orElseThrow())
-                        .thenComparing(node -> search.hasResponded(node.getId())))
-                .filter(node -> Outdated.meetsConstraints(node, task.getSpec()))
-                .filter(node -> !search.hasResponded(node.getId())
-                        || Set.of(HostPathState.PATH_PRESENT, HostPathState.PATH_UNKNOWN)
-                                .contains(search.state(source, node.getId())));
-    }
-
-    private boolean isOnlyReplica(Task task) {
-        return new VolumeUse(view).isSingleSlot(task, Mount.getDefaultInstance());
     }
 
     private static boolean canTake(PlacementNode node, TaskRequirements requirements) {
