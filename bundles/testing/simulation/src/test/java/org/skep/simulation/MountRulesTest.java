@@ -248,6 +248,17 @@ class MountRulesTest {
     }
 
     @Test
+    void taskDoesNotReturnToItsOutdatedDirectory() {
+        start(db("db", "volumes: ['/srv/db:/files']"));
+        first.write("/srv/db", first.open("/srv/db").with("row"));
+        second.write("/srv/db", first.open("/srv/db"));
+        run("node drain --wait host1");
+        run("node update --availability active host1");
+
+        assertFails("node drain --wait host2", "on node host1 for earlier tasks", "scale the service to 0");
+    }
+
+    @Test
     void recreatedReplicasPreferTheirDirectories() {
         start(db("db", "volumes: ['/srv/db:/files']"));
         first.write("/srv/db", first.open("/srv/db").with("row"));

@@ -2,6 +2,7 @@ package org.skep.store.placement;
 
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
@@ -13,6 +14,7 @@ import org.skep.store.View;
 import org.skep.store.volume.MountSource;
 import org.skep.store.volume.MountSources;
 import org.skep.store.volume.NodePaths;
+import org.skep.store.volume.VolumeUse;
 
 /** Decides from the result of a search which nodes have the sources of one task. */
 public record SourceCopies(View view, MountSearch search, Task task) {
@@ -32,7 +34,7 @@ public record SourceCopies(View view, MountSearch search, Task task) {
         boolean isProtected =
                 source.isPath() && new MountSources(view).isProtected(task, source) && !search.isShared(source, nodeId);
         return switch (search.state(source, nodeId)) {
-            case PATH_PRESENT -> !isProtected || findOtherWriter(source, nodeId).isEmpty();
+            case PATH_PRESENT -> !isProtected || findOtherUser(source, nodeId).isEmpty();
             case PATH_EMPTY -> !isProtected || !hidesData(source, nodeId);
             // An older node rejects the task, or creates the directory. Only a writer could then lose data.
             case PATH_UNKNOWN -> !source.autoCreated() || !source.holdsData();
@@ -44,13 +46,24 @@ public record SourceCopies(View view, MountSearch search, Task task) {
         };
     }
 
-    /** With constraints that exclude the previous node, the user has chosen the directory of another node. */
-    private Optional<String> findOtherWriter(MountSource source, String nodeId) {
+    /**
+     * Returns for whom Skep has created a directory whose files are not the task's data. With constraints that exclude
+     * the previous node, the user has chosen the directory of another node.
+     */
+    private Optional<String> findOtherUser(MountSource source, String nodeId) {
         boolean isSentAway = lastUse(source)
                 .flatMap(used -> view.nodes().get(used.getNodeId()))
                 .map(previous -> !Outdated.meetsConstraints(previous, task.getSpec()))
                 .orElse(task.getSpec().getPlacement().getConstraintsCount() > 0);
-        return paths(nodeId).findOtherWriter(source, task).filter(any -> source.holdsData() && !isSentAway);
+        if (!source.holdsData() || isSentAway) {
+            return Optional.empty();
+        }
+        // The user may have no access to the other service, so the message does not name it.
+        return paths(nodeId).hasOnlyOtherWriters(source, task)
+                ? Optional.of("another service")
+                : Optional.of("earlier tasks")
+                        .filter(any -> paths(nodeId).isCreatedFor(source, task)
+                                && new VolumeUse(view).isSingleSlot(task, Mount.getDefaultInstance()));
     }
 
     /** An empty directory that a user has created is a choice, but a directory that Skep has created is not. */
@@ -94,7 +107,7 @@ public record SourceCopies(View view, MountSearch search, Task task) {
         String remedies = !source.isPath()
                 ? "create the volume in the engine of a suitable node, and check its driver; to start without the"
                         + " data, run \"volume update " + source.name() + " --relocate empty\""
-                : "copy the path to a suitable node"
+                : (source.holdsData() ? "scale the service to 0 while you " : "") + "copy the path to a suitable node"
                         + (source.autoCreated()
                                 ? "; "
                                         + BindMounts.startEmptyAdvice(
@@ -115,10 +128,9 @@ public record SourceCopies(View view, MountSearch search, Task task) {
         String created = " (Skep may have created the directory on node " + Names.of(node);
         return switch (search.state(source, node.getId())) {
             case PATH_PRESENT ->
-                findOtherWriter(source, node.getId())
-                        // The user may have no access to that service.
-                        .map(any -> created
-                                + " for another service; to use that directory, select the node with a constraint)")
+                findOtherUser(source, node.getId())
+                        .map(user -> created + " for " + user
+                                + "; to use that directory, select the node with a constraint)")
                         .stream();
             case PATH_EMPTY ->
                 Stream.of(created + ", and the directory is empty)")

@@ -78,13 +78,17 @@ public record NodePaths(View view, Node node) {
                 .map(Times::instant);
     }
 
-    /** Returns a service whose files are in a directory that Skep may have created, unless the task's service has used it. */
-    public Optional<String> findOtherWriter(MountSource source, Task task) {
-        return atOrBelow(source)
-                .filter(path -> path.getOrigin() != Origin.EXISTED
-                        && writtenSince(source, task).isEmpty())
-                .flatMap(path -> path.getWritersMap().keySet().stream().sorted())
-                .findFirst();
+    /** Returns whether Skep may have created the directory, and only other services have written to it. */
+    public boolean hasOnlyOtherWriters(MountSource source, Task task) {
+        return writtenSince(source, task).isEmpty()
+                && atOrBelow(source).anyMatch(path -> path.getOrigin() != Origin.EXISTED && path.getWritersCount() > 0);
+    }
+
+    /** Returns whether Skep has created the directory, and the task's service has written to it. */
+    public boolean isCreatedFor(MountSource source, Task task) {
+        return find(source)
+                .filter(path -> path.getOrigin() == Origin.CREATED && path.containsWriters(serviceName(task)))
+                .isPresent();
     }
 
     /**
