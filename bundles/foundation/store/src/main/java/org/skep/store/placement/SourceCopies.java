@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
+import org.skep.protocol.NodeDescription;
 import org.skep.protocol.Task;
 import org.skep.protocol.UsedMountSource;
 import org.skep.protocol.placement.BindMounts;
@@ -86,7 +87,7 @@ public record SourceCopies(View view, MountSearch search, Task task) {
         return !source.holdsData()
                 && (search.hasResponded(nodeId)
                         ? search.state(source, nodeId) != HostPathState.PATH_PRESENT
-                        : !paths(nodeId).hasFiles(source));
+                        : !new NodePaths(view, lastNode(source)).hasFiles(source));
     }
 
     /** Returns whether the node's files are neither older data of the task's service, nor the data of another service. */
@@ -146,6 +147,14 @@ public record SourceCopies(View view, MountSearch search, Task task) {
 
     private String lastNodeId(MountSource source) {
         return lastUse(source).orElseThrow().getNodeId();
+    }
+
+    /** The history of a removed node is stored under its host name. */
+    private Node lastNode(MountSource source) {
+        UsedMountSource used = lastUse(source).orElseThrow();
+        return view.nodes().get(used.getNodeId()).orElseGet(() -> Node.newBuilder()
+                .setDescription(NodeDescription.newBuilder().setHostname(used.getHostname()))
+                .build());
     }
 
     private NodePaths paths(String nodeId) {
