@@ -16,7 +16,6 @@ import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Host;
 import org.skep.store.Changes;
-import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeUse;
 
 /** Checks each order to stop a working task at the moment of the order, also during faults and other operations. */
@@ -104,7 +103,7 @@ final class StopOrders {
                         // An update replaces a task that blocks a drain on its own node.
                         || host.equals(container.host)
                                 && !spec.equals(task.getSpec())
-                                && new DrainRules(world.view()).needsData(task)
+                                && spec.getContainer().getMountsCount() > 0
                         || world.node(host).getAvailability() == NodeSpec.Availability.ACTIVE
                                 && isReady(host)
                                 && new HostRules(world).hasRoom(host, task))

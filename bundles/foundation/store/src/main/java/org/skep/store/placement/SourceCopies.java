@@ -56,7 +56,9 @@ public record SourceCopies(View view, MountSearch search, Task task) {
                 .flatMap(used -> view.nodes().get(used.getNodeId()))
                 .map(previous -> !Outdated.meetsConstraints(previous, task.getSpec()))
                 .orElse(task.getSpec().getPlacement().getConstraintsCount() > 0);
-        if (!source.holdsData() || isSentAway) {
+        boolean hasRejoined =
+                lastUse(source).map(new MountSources(view)::currentNodeId).equals(Optional.of(nodeId));
+        if (!source.holdsData() || isSentAway || hasRejoined) {
             return Optional.empty();
         }
         // The user may have no access to the other service, so the message does not name it.
