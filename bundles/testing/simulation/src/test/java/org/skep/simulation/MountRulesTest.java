@@ -439,7 +439,7 @@ class MountRulesTest {
                 "  db: {image: db, deploy: {mode: global, placement: {constraints: [node.hostname==none]}}}",
                 "  renamed: {image: db, deploy: {resources: {reservations: {cpus: '9'}}}}",
                 "  renamed: {image: db, volumes: [{type: bind, source: /none, target: /x, bind: {create_host_path: false}}]}",
-                "  renamed: {image: db, depends_on: {migrate: {condition: service_completed_successfully}}}\n"
+                "  renamed: {image: db, environment: [A=1], depends_on: {migrate: {condition: service_completed_successfully}}}\n"
                         + "  migrate: {image: 'migrate:crash', command: finite, deploy: {mode: replicated-job}}"
             })
     void newNameOrModeIsRefusedIfReplacementMayNotStart(String services) {

@@ -18,6 +18,7 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.PreStartSpecs;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
@@ -205,10 +206,10 @@ public final class ServiceReplacement extends Replacement {
         return spec.hasGlobal() ? all : super.destinationsOf(task, spec, all, nodes);
     }
 
-    /** A dependency or a new pre-start step may fail after the old tasks have stopped. Both may also succeed, so a doubtful rename passes. */
+    /** A dependency or a new pre-start step may fail after the old tasks have stopped. If the rename is doubtful, only jobs and steps count. */
     @Override
     Verdict checkDependencies(Group group, Instant now) {
-        if (!checksDependencies || !isSuccessor(predecessors.get(group.service().getId()), group.spec())) {
+        if (!checksDependencies) {
             return Verdict.ready(List.of());
         }
         TaskSpec before = predecessors.get(group.service().getId()).getSpec().getTask();
@@ -218,11 +219,14 @@ public final class ServiceReplacement extends Replacement {
                         && after.getContainer()
                                 .getImage()
                                 .equals(before.getContainer().getImage()));
+        boolean isEvident = isSuccessor(predecessors.get(group.service().getId()), group.spec());
         // A dependency that only gets a new name has its own check.
         Service.Builder service = group.service().toBuilder();
         service.getSpecBuilder()
                 .clearDependsOn()
                 .addAllDependsOn(group.spec().getDependsOnList().stream()
+                        .filter(dependency ->
+                                isEvident || dependency.getCondition() == ServiceDependency.Condition.COMPLETED)
                         .filter(dependency -> groups.stream()
                                 .noneMatch(other -> Names.of(other.service()).equals(dependency.getService())))
                         .toList());
