@@ -36,7 +36,7 @@ class SwarmBackupsIT {
                 image: skep.internal/busybox
                 command: sh -c 'ls /var/lib/mysql >/seen; exec sleep 90031'
                 stop_signal: SIGKILL
-                volumes: ["data:/var/lib/mysql", "/etc/hostname:/host:ro"]
+                volumes: ["data:/var/lib/mysql", "/etc/passwd:/host:ro"]
                 deploy: {placement: {constraints: [node.labels.db==1]}, update_config: {monitor: 100ms}}
               once:
                 image: busybox
@@ -90,7 +90,7 @@ class SwarmBackupsIT {
         assertThat(swarm.skep("swarm backup --status"))
                 .containsPattern("volume app_data +Everything")
                 .containsPattern("anonymous volume /declared +Not covered +used by service app_db")
-                .containsPattern("bind mount /etc/hostname +Not covered");
+                .containsPattern("bind mount /etc/passwd +Not covered");
     }
 
     /** Returns the ID of the backup before the newest. */
