@@ -357,6 +357,17 @@ class MountRulesTest {
     }
 
     @Test
+    void twoDrainsAreBlockedBySeparateCopiesOfOneVolume() {
+        String files = "volumes: ['data:/files']";
+        deploy(db("db", files) + db("other", files));
+        world.time.advance(20);
+        assertThat(hostsOf("db")).doesNotContainAnyElementsOf(hostsOf("other"));
+
+        assertFails("node drain --wait --timeout 1m host1", "also mounts volume app_data");
+        assertFails("node drain --wait --timeout 1m host2", "also mounts volume app_data");
+    }
+
+    @Test
     void replicatedReadersMoveWithTheData() {
         start(db("db", VOLUME) + "  web: {image: web, volumes: ['data:/html:ro'], deploy: {replicas: 2}}");
 

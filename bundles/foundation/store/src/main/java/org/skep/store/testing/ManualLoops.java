@@ -14,6 +14,7 @@ import org.skep.store.loop.Loops;
 
 /** Loops without threads: work runs when the test calls {@link #settle}, time passes when it calls {@link #advance}. */
 public final class ManualLoops implements Loops {
+    private static final int MAX_WORK_WITHOUT_DELAY = 100_000;
 
     private final Deque<Runnable> ready = new ArrayDeque<>();
     private final PriorityQueue<ScheduledWork> scheduled =
@@ -59,7 +60,11 @@ public final class ManualLoops implements Loops {
 
     /** Runs everything that is ready, and what becomes ready meanwhile. */
     public void settle() {
+        int count = 0;
         for (Runnable work = next(); work != null; work = next()) {
+            if (++count > MAX_WORK_WITHOUT_DELAY) {
+                throw new AssertionError("the loops keep reacting to their own changes");
+            }
             work.run();
         }
     }

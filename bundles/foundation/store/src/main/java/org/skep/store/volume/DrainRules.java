@@ -165,8 +165,17 @@ public record DrainRules(View view) {
     /** Returns the volumes that the drain of the node has failed to move. */
     public List<Volume> failedVolumes(String nodeId) {
         return view.volumes().by(VolumeIndexes.MOVES).stream()
-                .filter(volume -> hasFailed(volume) && isLeaving(volume, nodeId))
+                .filter(volume -> hasFailed(volume) && (isLeaving(volume, nodeId) || awaitsOtherMove(volume, nodeId)))
                 .toList();
+    }
+
+    /** The move of this node's copy waits while the move of another node's copy fails. */
+    private boolean awaitsOtherMove(Volume volume, String nodeId) {
+        return new VolumeUse(view)
+                .liveTasks(volume).stream()
+                        .filter(task -> task.getNodeId().equals(nodeId) && VolumeUse.isActive(task))
+                        .anyMatch(task -> movesData(task, nodeId)
+                                && neededVolumes(task, nodeId).contains(volume));
     }
 
     public SlotHealthRules slotHealth(Instant now) {

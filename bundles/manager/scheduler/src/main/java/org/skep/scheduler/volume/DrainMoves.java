@@ -127,6 +127,12 @@ public final class DrainMoves {
                 || !needsMove(volume.get(), source.getId(), view)) {
             return;
         }
+        // A volume has one move. Two drained nodes with separate copies would overwrite each other's failure forever.
+        if (DrainRules.hasFailed(volume.get())
+                && !volume.get().getMove().getFromNodeId().equals(source.getId())
+                && isStillNeeded(volume.get(), view)) {
+            return;
+        }
         List<Volume> group = use.movingTogether(volume.get(), source.getId());
         VolumeMove last = DrainRules.hasFailed(volume.get()) ? volume.get().getMove() : VolumeMove.getDefaultInstance();
         if (!last.getToNodeId().isEmpty()
