@@ -220,6 +220,11 @@ public final class DataPlacement {
                 && use.tasks(volume).stream()
                         .anyMatch(
                                 other -> !other.getServiceId().equals(task.getServiceId()) && VolumeUse.isActive(other))
+                // A reader does not take the data from its only writer.
+                && (use.isWrittenByOtherService(volume, task)
+                        || VolumeUse.mounts(task.getSpec()).stream()
+                                .allMatch(mount -> mount.getReadonly()
+                                        || !use.volume(task, mount).equals(Optional.of(volume))))
                 && previousNodeId
                         .filter(id -> VolumeLocations.isCurrentOn(volume, id))
                         .isEmpty();
