@@ -220,6 +220,7 @@ public final class DataPlacement {
                 && use.tasks(volume).stream()
                         .anyMatch(
                                 other -> !other.getServiceId().equals(task.getServiceId()) && VolumeUse.isActive(other))
+                && new MountSources(view).lastNodeOfVolumes(task).isEmpty()
                 // A reader does not take the data from its only writer.
                 && (use.isWrittenByOtherService(volume, task)
                         || VolumeUse.mounts(task.getSpec()).stream()
