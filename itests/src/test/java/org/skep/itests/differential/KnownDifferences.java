@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import org.skep.itests.differential.Transcript.Difference;
 
 /**
- * The known differences from swarm mode. Each paragraph of {@code explanations.txt} has a reason after a {@code #},
+ * The known differences from swarm mode. Each paragraph of the resource has a reason after a {@code #},
  * followed by patterns for the differences that it explains. Every pattern must match a difference, unless its reason
  * starts with "Sometimes".
  */
@@ -23,23 +23,17 @@ final class KnownDifferences {
     private final Map<Pattern, String> reasons = new LinkedHashMap<>();
     private final Map<Pattern, List<Difference>> explained = new LinkedHashMap<>();
 
-    static KnownDifferences read() {
+    static KnownDifferences read(String resource) {
         KnownDifferences explanations = new KnownDifferences();
-        try (BufferedReader lines = new BufferedReader(new InputStreamReader(
-                Objects.requireNonNull(KnownDifferences.class.getResourceAsStream("explanations.txt")),
-                StandardCharsets.UTF_8))) {
-            String reason = "";
-            for (String line : lines.lines().toList()) {
-                if (line.startsWith("# ")) {
-                    reason = line.substring(2);
-                } else if (!line.isBlank()) {
-                    Pattern pattern = Pattern.compile(line);
-                    explanations.reasons.put(pattern, reason);
-                    explanations.explained.put(pattern, new ArrayList<>());
-                }
+        String reason = "";
+        for (String line : TestResources.read(resource).lines().toList()) {
+            if (line.startsWith("# ")) {
+                reason = line.substring(2);
+            } else if (!line.isBlank()) {
+                Pattern pattern = Pattern.compile(line);
+                explanations.reasons.put(pattern, reason);
+                explanations.explained.put(pattern, new ArrayList<>());
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         return explanations;
     }

@@ -81,6 +81,14 @@ final class ScriptRunner {
                 "^" + state + "$");
     }
 
+    /** Returns the IDs of the tasks that run or will run. */
+    List<String> desiredTasks(String service) {
+        return execute("service ps --format '{{.ID}} {{.DesiredState}}' " + service).expectSuccess().lines()
+                .filter(line -> line.matches(".* (Ready|Running)"))
+                .map(line -> line.split(" ")[0])
+                .toList();
+    }
+
     /** Records the output of a command. */
     void recordOutput(String step, String line) {
         transcript.add(step, execute(line).expectSuccess().lines().toList());

@@ -10,7 +10,7 @@ final class Transcript {
 
     private final Map<String, List<String>> steps = new LinkedHashMap<>();
 
-    void add(String step, List<String> lines) {
+    synchronized void add(String step, List<String> lines) {
         List<String> before = steps.put(
                 step,
                 lines.stream()

@@ -1,5 +1,6 @@
 package org.skep.itests.hosts;
 
+import java.util.stream.Collectors;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -18,12 +19,13 @@ import org.skep.itests.ProcessRunner.Result;
 public final class HostEngine {
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
+    private static final String CLASSIC_STORE = "\"features\": {\"containerd-snapshotter\": false}";
     private static final Path CGROUPS = Path.of("/sys/fs/cgroup");
 
     private final VirtualHost host;
     private final String cgroup;
     private String searchPath = System.getenv("PATH");
-    private String configurationJson = "{\"features\": {\"containerd-snapshotter\": false}}";
+    private String configurationJson = "{" + CLASSIC_STORE + "}";
     private Process process;
 
     HostEngine(VirtualHost host, String cgroup) {
@@ -45,6 +47,14 @@ public final class HostEngine {
     /** Takes effect at the next launch. */
     void useContainerdStore() {
         configurationJson = "{\"features\": {\"containerd-snapshotter\": true}}";
+    }
+
+    /** Restarts the engine with these members in its {@code daemon.json}, and loads the test images again. */
+    public void reconfigure(List<String> members) {
+        configurationJson = Stream.concat(Stream.of(CLASSIC_STORE), members.stream())
+                .collect(Collectors.joining(", ", "{", "}"));
+        restart();
+        loadImages(List.of(host));
     }
 
     public boolean hasContainerdStore() {
