@@ -19,23 +19,12 @@ import org.skep.overlay.routing.PolicyRouting;
  */
 public final class Firewall {
 
-    private static final String FORWARD_CHAIN = "SKEP";
+    static final String FORWARD_CHAIN = "SKEP";
 
     /** The chain for packets addressed to this host. */
     private static final String INPUT_CHAIN = "SKEP-IN";
 
-    private static final String FORWARD_JUMP = "-A DOCKER-USER -j " + FORWARD_CHAIN;
     private static final String INPUT_JUMP = "-A INPUT -j " + INPUT_CHAIN;
-
-    /**
-     * The jump that the engine adds to the FORWARD chain. {@code iptables -F} removes the jump, and the engine does not
-     * add the jump again, so Skep restores the jump.
-     */
-    private static final String DOCKER_USER_JUMP = "-A FORWARD -j DOCKER-USER";
-
-    private static final String DOCKER_USER_CHAIN = "-N DOCKER-USER";
-    private static final String DOCKER_USER_RULE = "-A DOCKER-USER ";
-    private static final String DOCKER_USER_RETURN = DOCKER_USER_RULE + "-j RETURN";
 
     private final HostSystem host;
 
@@ -107,19 +96,15 @@ public final class Firewall {
         if (!current.contains(INPUT_JUMP)) {
             host.run("", "iptables", "-w", "-I", "INPUT", "-j", INPUT_CHAIN);
         }
-        warnings = current.contains(DOCKER_USER_CHAIN) ? List.of() : unsupportedFirewallWarnings();
-        if (current.contains(DOCKER_USER_CHAIN) && !current.contains(FORWARD_JUMP)) {
-            // Insert after the operator's rules, and before the RETURN with which the engine ends the chain.
-            List<String> userRules = current.stream()
-                    .filter(rule -> rule.startsWith(DOCKER_USER_RULE))
-                    .toList();
-            int insertIndex =
-                    userRules.contains(DOCKER_USER_RETURN) ? userRules.indexOf(DOCKER_USER_RETURN) : userRules.size();
-            host.run("", "iptables", "-w", "-I", "DOCKER-USER", String.valueOf(insertIndex + 1), "-j", FORWARD_CHAIN);
+        ForwardJumps jumps = new ForwardJumps(current);
+        warnings = jumps.hasUserChain() ? List.of() : unsupportedFirewallWarnings();
+        if (!jumps.repairs().isEmpty()) {
+            host.run("*filter\n" + lines(jumps.repairs()) + "COMMIT\n", "iptables-restore", "-w", "--noflush");
         }
-        if (current.contains(DOCKER_USER_CHAIN) && !current.contains(DOCKER_USER_JUMP)) {
-            host.run("", "iptables", "-w", "-I", "FORWARD", "-j", "DOCKER-USER");
-        }
+    }
+
+    private static String lines(List<String> commands) {
+        return commands.stream().map(command -> command + "\n").collect(Collectors.joining());
     }
 
     /**
@@ -181,8 +166,7 @@ public final class Firewall {
                 .count();
         return ruleCount == appliedAcceptRules.size()
                 && current.contains(INPUT_JUMP)
-                && (!current.contains(DOCKER_USER_CHAIN)
-                        || current.contains(FORWARD_JUMP) && current.contains(DOCKER_USER_JUMP));
+                && new ForwardJumps(current).repairs().isEmpty();
     }
 
     /**
@@ -213,10 +197,8 @@ public final class Firewall {
         if (tableExists()) {
             host.run("delete table " + NftablesTable.IPV4_TABLE + "\n", "nft", "-f", "-");
             List<String> current = listIptablesRules();
-            String deleteJumps = Stream.of(FORWARD_JUMP, INPUT_JUMP)
-                    .filter(current::contains)
-                    .map(jump -> jump.replace("-A ", "-D ") + "\n")
-                    .collect(Collectors.joining());
+            String deleteJumps = lines(new ForwardJumps(current).deletions())
+                    + (current.contains(INPUT_JUMP) ? INPUT_JUMP.replace("-A ", "-D ") + "\n" : "");
             replaceIptablesChains(deleteJumps + "-X " + FORWARD_CHAIN + "\n-X " + INPUT_CHAIN + "\n", List.of());
         }
         removed = true;
