@@ -1,5 +1,6 @@
 package org.skep.network.dns;
 
+import java.util.function.Supplier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,10 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the host's DNS servers from resolv.conf. The file is small and is read for each query, so changes apply
- * immediately.
+ * Reads the DNS servers that the engine gives to containers: its setting {@code dns}, or else the host's resolv.conf. The
+ * file is small and is read for each query, so changes apply immediately.
  */
-record HostNameServers(Path resolvConf) {
+record HostNameServers(Path resolvConf, Supplier<List<String>> ofEngine) {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostNameServers.class);
 
@@ -20,7 +21,8 @@ record HostNameServers(Path resolvConf) {
     private static final int MAX_SERVERS = 3;
 
     List<String> read() {
-        List<String> servers = List.of();
+        List<String> servers = ofEngine.get();
+ if (!servers.isEmpty()) { return servers; }
         try {
             // Read the file as ISO 8859-1, which accepts all bytes, because comments may be in any encoding.
             servers = Files.readString(resolvConf, StandardCharsets.ISO_8859_1)

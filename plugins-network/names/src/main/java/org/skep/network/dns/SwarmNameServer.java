@@ -1,5 +1,10 @@
 package org.skep.network.dns;
 
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.skep.api.runtime.EngineSettings;
+import java.util.List;
+import java.util.Optional;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,6 +41,9 @@ public final class SwarmNameServer implements NameServer {
     private final Map<InetAddress, DnsListeners> listenersByAddress = new ConcurrentHashMap<>();
     private final ExecutorService connectionExecutor = Threads.unboundedPool("dns");
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    volatile EngineSettings engine;
+
     @Activate
     public SwarmNameServer(@Reference SwarmNetworks networks) {
         this(networks, PORT, Path.of("/etc/resolv.conf"));
@@ -46,7 +54,7 @@ public final class SwarmNameServer implements NameServer {
         this.port = port;
         this.forwarder = new DnsForwarder(port, listenersByAddress::containsKey);
         this.networks = networks;
-        this.hostNameServers = new HostNameServers(resolvConf);
+        this.hostNameServers = new HostNameServers(resolvConf, () -> Optional.ofNullable(engine).map(settings -> settings.values("dns")).orElse(List.of()));
         this.waiter = new NetworkMapWaiter(networks);
     }
 

@@ -223,7 +223,7 @@ class SwarmNameServerTest {
         try (NetworkMapWaiter waiter = new NetworkMapWaiter(networks);
                 DnsForwarder forwarder = new DnsForwarder(other.port(), address -> false)) {
             CompletableFuture<Message> answer = new QueryHandler(
-                            networks, new HostNameServers(resolvConf), forwarder, waiter, address(HOST))
+                            networks, new HostNameServers(resolvConf, List::of), forwarder, waiter, address(HOST))
                     .resolve(address("127.1.1.65"), query("web"))
                     .toCompletableFuture();
             networks.put(task("", "1", Map.of("front", "127.1.1.65/24", "back", "127.1.2.65/24"), List.of()));

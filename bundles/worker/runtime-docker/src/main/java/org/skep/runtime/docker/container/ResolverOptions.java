@@ -1,5 +1,6 @@
 package org.skep.runtime.docker.container;
 
+import org.skep.runtime.docker.client.EngineSettingsReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +51,7 @@ public record ResolverOptions(Optional<Path> root, Path directory) {
         if (root.isEmpty() || names.servers().isEmpty()) {
             return;
         }
-        EngineResolverDefaults defaults = new EngineResolverDefaults(root.get());
+        EngineResolverDefaults defaults = new EngineResolverDefaults(new EngineSettingsReader(root.get()), root.get().resolve("etc/resolv.conf"));
         List<String> options = names.options().isEmpty() ? defaults.options() : names.options();
         if (options.stream().noneMatch(option -> option.startsWith("ndots"))) {
             return;
