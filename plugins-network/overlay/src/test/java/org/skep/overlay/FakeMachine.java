@@ -74,7 +74,7 @@ public final class FakeMachine implements HostSystem, BridgeNetworks, ContainerM
     public final Map<String, String> peers = new TreeMap<>();
 
     /** The rules as {@code iptables -S} lists them. */
-    private final Set<String> filter = new LinkedHashSet<>();
+    public final Set<String> filter = new LinkedHashSet<>();
 
     /** Returns the commands that were run since the last call. */
     public synchronized String takeCommands() {
