@@ -57,6 +57,9 @@ public final class DataPlane {
     /** The networks that are set up on this host, by ID. */
     private final Map<String, OverlayNetwork> overlays = new HashMap<>();
 
+    /** The IDs of the networks that must be set up again. Their rules stay up to date until then. */
+    private final Set<String> unverified = new HashSet<>();
+
     /** The IDs of the networks that tasks have requested since the daemon started. */
     private final Set<String> neededByTasks = new HashSet<>();
 
@@ -200,6 +203,13 @@ public final class DataPlane {
 
     boolean isInUse() {
         return networkRequired || !overlays.isEmpty() || !ports.conflicts().isEmpty();
+    }
+
+    /** Updates the rules of the networks that are set up, without a call to the engine. */
+    void updateRules(NetworkMap map) throws InterruptedException {
+        if (!overlays.isEmpty() && appliedMap.filter(applied -> !applied.equals(map)).isPresent()) {
+            applyToKernel(map);
+        }
     }
 
     /** Brings this host in line with the map. */
@@ -356,7 +366,7 @@ public final class DataPlane {
             return;
         }
         if (!unchanged) {
-            overlays.clear();
+            unverified.addAll(overlays.keySet());
         }
         dataAddress = address;
         loaded = false;
@@ -374,6 +384,8 @@ public final class DataPlane {
                 }
             }
         }
+        overlays.keySet().removeAll(unverified);
+        unverified.clear();
         loaded = true;
     }
 
@@ -403,7 +415,7 @@ public final class DataPlane {
     }
 
     private void setUp(NetworkDescription network, OverlayNetwork overlay) throws InterruptedException {
-        if (overlay.equals(overlays.get(overlay.networkId())) && links.areUp(overlay)) {
+        if (overlay.equals(overlays.get(overlay.networkId())) && !unverified.contains(overlay.networkId()) && links.areUp(overlay)) {
             return;
         }
         ipv6.requireSupport(overlay);
@@ -456,6 +468,7 @@ public final class DataPlane {
             }
         }
         overlays.put(overlay.networkId(), overlay);
+        unverified.remove(overlay.networkId());
     }
 
     /** Removes a network whose setup failed, unless a container is connected to it. */

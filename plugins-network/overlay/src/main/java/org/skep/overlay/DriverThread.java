@@ -29,6 +29,7 @@ final class DriverThread {
     private final List<Runnable> pending = new ArrayList<>();
 
     private boolean started;
+    private volatile Thread current;
 
     DriverThread() {
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -37,8 +38,13 @@ final class DriverThread {
     /** Starts the thread, and schedules the work that was submitted before this call. */
     synchronized void start() {
         started = true;
+        executor.execute(() -> current = Thread.currentThread());
         pending.forEach(Runnable::run);
         pending.clear();
+    }
+
+    boolean isCurrent() {
+        return Thread.currentThread().equals(current);
     }
 
     void execute(Runnable work) {

@@ -209,8 +209,8 @@ final class EngineContainerMonitor implements ContainerMonitor {
 
         @Override
         public void onError(Throwable failure) {
-            super.onError(failure);
-            end();
+            // The superclass would log an error for each restart of the engine.
+            onComplete();
         }
 
         @Override

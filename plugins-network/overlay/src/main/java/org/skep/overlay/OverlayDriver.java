@@ -81,6 +81,7 @@ public final class OverlayDriver implements NetworkDriver, Departure {
     private final TaskInterfaceCheck taskInterfaces;
     private final AtomicBoolean updateScheduled = new AtomicBoolean();
     private final DriverThread thread = new DriverThread();
+    private final EngineCalls engineCalls = new EngineCalls(thread, this::updateRules);
 
     /** The IDs of the networks that tasks have joined since their bridge ports were last configured. */
     private final Set<String> joinedNetworks = ConcurrentHashMap.newKeySet();
@@ -131,10 +132,10 @@ public final class OverlayDriver implements NetworkDriver, Departure {
         this.hostSupport = hostSupport;
         this.keyPublisher = keyPublisher;
         wireGuard = new WireGuard(host, keyPublisher::publish);
-        dataPlane = new DataPlane(host, bridges, ports, wireGuard);
-        taskInterfaces = new TaskInterfaceCheck(host, sandboxes);
+        dataPlane = new DataPlane(host, engineCalls.wrap(BridgeNetworks.class, bridges), ports, wireGuard);
+        taskInterfaces = new TaskInterfaceCheck(host, engineCalls.wrap(Sandboxes.class, sandboxes));
         standalone = new StandaloneContainerTracker(
-                containers,
+                engineCalls.wrap(ContainerMonitor.class, containers),
                 thread,
                 this::reportContainers,
                 addresses -> runStep(map -> dataPlane.updateContainers(map, addresses)),
@@ -389,6 +390,20 @@ public final class OverlayDriver implements NetworkDriver, Departure {
         }
     }
 
+    /** Keeps the load balancer up to date while another step waits for the engine. The queued update reports errors. */
+    private void updateRules() {
+        SwarmNetworks networks = swarm;
+        try {
+            if (networks != null) {
+                dataPlane.updateRules(networks.now());
+            }
+        } catch (SkepException e) {
+            LOG.debug("Cannot update the rules while the engine does not respond", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     /** Runs a step that covers all networks. Only such a step can clear the recorded failure. */
     private void runFullStep(Step step) {
         runStep(map -> {
@@ -492,6 +507,7 @@ public final class OverlayDriver implements NetworkDriver, Departure {
         keyPublisher.onRenewal(() -> {});
         unsetSwarm(swarm);
         thread.close();
+        engineCalls.close();
         // Close this after the thread has stopped, so that no retry subscribes to engine events again.
         standalone.close();
         dns.update(Optional.empty(), List.of());

@@ -1,5 +1,6 @@
 package org.skep.overlay;
 
+import java.util.concurrent.CompletableFuture;
 import java.io.Closeable;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +40,9 @@ public final class FakeMachine implements HostSystem, BridgeNetworks, ContainerM
 
     /** Prefixes of the commands that fail. */
     public final Set<String> failingCommands = new HashSet<>();
+
+    final AtomicInteger listCalls = new AtomicInteger();
+    volatile CompletableFuture<Void> engineResponds = CompletableFuture.completedFuture(null);
 
     public boolean bridgeFilter = true;
 
@@ -269,8 +273,12 @@ public final class FakeMachine implements HostSystem, BridgeNetworks, ContainerM
     }
 
     @Override
-    public synchronized Map<String, Bridge> list() {
-        return Map.copyOf(bridges);
+    public Map<String, Bridge> list() {
+        listCalls.incrementAndGet();
+        engineResponds.join();
+        synchronized (this) {
+            return Map.copyOf(bridges);
+        }
     }
 
     @Override

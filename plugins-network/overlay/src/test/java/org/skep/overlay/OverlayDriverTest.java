@@ -1,5 +1,6 @@
 package org.skep.overlay;
 
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -113,6 +114,27 @@ class OverlayDriverTest extends SwarmNetworkDriverContract {
 
         driver.release(TwoHostSwarm.FRONT);
         assertThat(machine.subscriptions()).isZero();
+    }
+
+    @Test
+    void updatesTheLoadBalancerWhileTheEngineHangs() throws Exception {
+        NetworkDescription unused = network();
+        driver.ensure(TwoHostSwarm.FRONT);
+        driver.ensure(unused);
+        machine.engineResponds = new CompletableFuture<>();
+        int calls = machine.listCalls.get();
+        CompletableFuture<Void> release = CompletableFuture.runAsync(() -> driver.release(unused));
+        try {
+            eventually("the driver waits for the engine", () -> machine.listCalls.get() > calls);
+
+            swarm.task("a", "two", 11, true);
+
+            eventually("the new map is applied", swarm.networks::isApplied);
+            assertThat(machine.takeCommands()).contains("10.0.1.11");
+        } finally {
+            machine.engineResponds.complete(null);
+        }
+        release.get();
     }
 
     @Test
