@@ -356,6 +356,7 @@ public final class ContainerLifecycle {
     private void update(ContainerSnapshot container) {
         if (!inspected) {
             startedAt = container.startedAt();
+            signals.inspected(container);
             inspected = true;
         }
         status = new TaskRuntimeStatus(container.id(), container.pid(), container.ports());

@@ -57,6 +57,11 @@ record ContainerSnapshot(JsonNode inspected) {
                 .toList();
     }
 
+    /** Empty for the default signal. */
+    String stopSignal() {
+        return inspected.at("/Config/StopSignal").asText("");
+    }
+
     boolean hasMounted(String source) {
         return inspected.path("Mounts").findValuesAsText("Source").contains(source);
     }
