@@ -1,5 +1,6 @@
 package org.skep.runtime.docker;
 
+import org.skep.runtime.docker.client.ManagedPlugins;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
@@ -207,7 +208,7 @@ public final class DockerRuntime implements RuntimeDriver {
         if (engine.address().isLocal()) {
             dataDirectories = imageDirectory.dataDirectories(info.info());
         }
-        return info.toRuntimeInfo();
+        return info.toRuntimeInfo(new ManagedPlugins(get("/plugins")));
     }
 
     @Override

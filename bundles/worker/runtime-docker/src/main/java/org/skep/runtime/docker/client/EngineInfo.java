@@ -15,8 +15,8 @@ public record EngineInfo(JsonNode info) {
 
     private static final Pattern REMAPPED_ROOT = Pattern.compile("/(\\d{1,10})\\.(\\d{1,10})$");
 
-    public RuntimeInfo toRuntimeInfo() {
-        List<String> logDrivers = new ArrayList<>();
+    public RuntimeInfo toRuntimeInfo(ManagedPlugins plugins) {
+        List<String> logDrivers = new ArrayList<>(plugins.names("logdriver"));
         info.at("/Plugins/Log").forEach(name -> logDrivers.add(name.asText()));
         return new RuntimeInfo(
                 info.path("ServerVersion").asText(),

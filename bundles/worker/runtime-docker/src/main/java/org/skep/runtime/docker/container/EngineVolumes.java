@@ -1,5 +1,6 @@
 package org.skep.runtime.docker.container;
 
+import org.skep.runtime.docker.client.ManagedPlugins;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -45,7 +46,6 @@ public record EngineVolumes(EngineGateway engine, Function<Callable<List<String>
     static final String SUBPATH_API = "1.45";
 
     private static final String NO_SUCH_IMAGE = "sha256:" + "0".repeat(64);
-    private static final String DEFAULT_TAG = ":latest";
     private static final Duration CONTAINER_REMOVAL_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
@@ -59,15 +59,7 @@ public record EngineVolumes(EngineGateway engine, Function<Callable<List<String>
         call("list the volume drivers", client -> engine.raw().get("/info", Map.of()))
                 .at("/Plugins/Volume")
                 .forEach(name -> names.add(name.asText()));
-        // The engine's info omits managed plug-ins.
-        for (JsonNode plugin : call("list the plug-ins", client -> engine.raw().get("/plugins", Map.of()))) {
-            if (plugin.path("Enabled").asBoolean()
-                    && plugin.at("/Config/Interface/Types").toString().contains("docker.volumedriver/")) {
-                String name = plugin.path("Name").asText();
-                names.add(name);
-                names.add(name.endsWith(DEFAULT_TAG) ? name.substring(0, name.length() - DEFAULT_TAG.length()) : name);
-            }
-        }
+        names.addAll(new ManagedPlugins(call("list the plug-ins", client -> engine.raw().get("/plugins", Map.of()))).names("volumedriver"));
         return List.copyOf(names);
     }
 

@@ -20,14 +20,17 @@ class EngineInfoTest {
                  "Plugins":{"Log":["json-file","gelf"],"Volume":["local"]},
                  "GenericResources":[{"NamedResourceSpec":{"Kind":"gpu","Value":"a"}},
                                      {"DiscreteResourceSpec":{"Kind":"ssd","Value":3}}]}""";
-        assertThat(new EngineInfo(new ObjectMapper().readTree(answer)).toRuntimeInfo())
+        ManagedPlugins plugins = new ManagedPlugins(new ObjectMapper().readTree("""
+                [{"Name":"loki:latest","Enabled":true,"Config":{"Interface":{"Types":["docker.logdriver/1.0"]}}},
+                 {"Name":"off:latest","Enabled":false,"Config":{"Interface":{"Types":["docker.logdriver/1.0"]}}}]"""));
+        assertThat(new EngineInfo(new ObjectMapper().readTree(answer)).toRuntimeInfo(plugins))
                 .isEqualTo(new RuntimeInfo(
                         "27.1",
                         "linux",
                         "x86_64",
                         2_000_000_000L,
                         4096,
-                        List.of("json-file", "gelf"),
+                        List.of("loki:latest", "loki", "json-file", "gelf"),
                         List.of(GenericResource.named("gpu", "a"), GenericResource.discrete("ssd", 3))));
     }
 
