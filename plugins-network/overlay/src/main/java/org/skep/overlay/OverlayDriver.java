@@ -241,7 +241,7 @@ public final class OverlayDriver implements NetworkDriver, Departure {
             }
             return dataPlane.overlays();
         });
-        taskInterfaces.repair(task.name(), overlays);
+        taskInterfaces.setUp(task, overlays);
     }
 
     /** Repairs the interfaces of a running task. It is too late to fail the task, so errors are only logged. */

@@ -1,5 +1,7 @@
 package org.skep.overlay.link;
 
+import org.skep.api.runtime.TaskDescription;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -51,7 +53,20 @@ public final class TaskInterfaceCheck {
      * @throws SkepException if a fault remains
      */
     public void repair(String container, Collection<OverlayNetwork> overlays) throws InterruptedException {
-        Optional<Sandbox> sandbox = engine.sandbox(container);
+        repair(container, engine.sandbox(container), overlays);
+    }
+
+    /** Like {@link #repair}, for a task that has just started. */
+    public void setUp(TaskDescription task, Collection<OverlayNetwork> overlays) throws InterruptedException {
+        Optional<Sandbox> sandbox = engine.sandbox(task.name());
+        repair(task.name(), sandbox, overlays);
+        Optional<Path> namespace = sandbox.flatMap(Sandbox::namespace);
+        if (namespace.isPresent()) {
+            new HostNameRedirect(host, task).apply(namespace.get());
+        }
+    }
+
+    private void repair(String container, Optional<Sandbox> sandbox, Collection<OverlayNetwork> overlays) throws InterruptedException {
         List<Fault> faults = fatalFaults(sandbox, overlays);
         if (faults.isEmpty()) {
             return;

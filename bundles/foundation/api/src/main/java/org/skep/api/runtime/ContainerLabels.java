@@ -15,6 +15,9 @@ public final class ContainerLabels {
     /** The name of the Compose project. As in Docker Compose, such a container keeps running when it is unhealthy. */
     public static final String PROJECT = "com.docker.compose.project";
 
+    /** The ports that the routing mesh and HTTP routes use, separated by commas, for a task with further networks. */
+    public static final String INGRESS_PORTS = "org.skep.ingress-ports";
+
     /** Marks a task that is not replaced when it ends. */
     public static final String ONCE = "org.skep.once";
 

@@ -1,5 +1,6 @@
 package org.skep.agent.task;
 
+import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -268,6 +269,15 @@ final class TaskDescriptionMapper {
         labels.put("com.docker.swarm.service.name", task.getServiceAnnotations().getName());
         if (task.getSpec().hasRestart() && task.getSpec().getRestart().getCondition() == RestartCondition.NONE) {
             labels.put(ContainerLabels.ONCE, "");
+        }
+        String ingressPorts = Stream.concat(
+                        task.getEndpoint().getPortsList().stream()
+                                .filter(port -> port.getPublishMode() == PortConfig.PublishMode.INGRESS)
+                                .map(PortConfig::getTargetPort),
+                        TaskPorts.of(task).stream())
+                .distinct().map(String::valueOf).collect(Collectors.joining(","));
+        if (!ingressPorts.isEmpty() && task.getNetworksCount() > 1) {
+            labels.put(ContainerLabels.INGRESS_PORTS, ingressPorts);
         }
         SecretVariables.files(record)
                 .forEach((variable, file) -> labels.put(ContainerLabels.SECRET_VARIABLE + variable, file.toString()));

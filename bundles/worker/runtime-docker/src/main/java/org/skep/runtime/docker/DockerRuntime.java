@@ -1,5 +1,7 @@
 package org.skep.runtime.docker;
 
+import org.skep.runtime.docker.client.EngineSettingsReader;
+import java.util.stream.Collectors;
 import org.skep.runtime.docker.client.ManagedPlugins;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.api.exception.DockerException;
@@ -56,7 +58,7 @@ import org.skep.runtime.docker.container.EngineLogDefaults;
 import org.skep.runtime.docker.container.EngineVolumes;
 import org.skep.runtime.docker.container.LogSizeLimiter;
 import org.skep.runtime.docker.container.OwnerLabels;
-import org.skep.runtime.docker.container.ResolverOptions;
+import org.skep.runtime.docker.container.ResolverFiles;
 import org.skep.runtime.docker.image.ImageCleanupTimer;
 import org.skep.runtime.docker.image.ImageDirectory;
 import org.skep.runtime.docker.image.ImagePuller;
@@ -89,7 +91,7 @@ public final class DockerRuntime implements RuntimeDriver {
     private static final int STOP_THREADS = 64;
 
     private final ApiSocket apiSocket;
-    private final ResolverOptions resolverOptions;
+    private final ResolverFiles resolverFiles;
 
     private final Duration infoTimeout;
     private final Duration registryTimeout;
@@ -128,7 +130,7 @@ public final class DockerRuntime implements RuntimeDriver {
                 INFO_TIMEOUT,
                 REGISTRY_TIMEOUT,
                 ApiSocket.of(config),
-                ResolverOptions.of(config),
+                Optional.of(config.stateDir().resolve("containers")).filter(any -> EngineAddress.of(config).isLocal()),
                 cleanup.pulledImages(),
                 ImageDirectory.of(config),
                 config.publishAddress());
@@ -151,7 +153,7 @@ public final class DockerRuntime implements RuntimeDriver {
                 infoTimeout,
                 registryTimeout,
                 ApiSocket.NONE,
-                ResolverOptions.UNCHANGED,
+                Optional.empty(),
                 Optional.empty(),
                 ImageDirectory.DEFAULT,
                 Optional.empty());
@@ -164,7 +166,7 @@ public final class DockerRuntime implements RuntimeDriver {
             Duration infoTimeout,
             Duration registryTimeout,
             ApiSocket apiSocket,
-            ResolverOptions resolverOptions,
+            Optional<Path> resolverDirectory,
             Optional<PulledImages> pulledImages,
             ImageDirectory imageDirectory,
             Optional<String> publishAddress) {
@@ -172,7 +174,7 @@ public final class DockerRuntime implements RuntimeDriver {
         this.pulledImages = pulledImages;
         this.imageDirectory = imageDirectory;
         this.apiSocket = apiSocket;
-        this.resolverOptions = resolverOptions;
+        resolverFiles = resolverDirectory.map(directory -> new ResolverFiles(Optional.of(Path.of("/")), new EngineSettingsReader(), directory, this::onHost)).orElse(ResolverFiles.UNCHANGED);
         this.infoTimeout = infoTimeout;
         this.registryTimeout = registryTimeout;
         this.membership = membership.orElse(null);
@@ -334,7 +336,7 @@ public final class DockerRuntime implements RuntimeDriver {
                 images,
                 events,
                 new LogSizeLimiter(logDefaults),
-                resolverOptions,
+                resolverFiles,
                 inspectExecutor,
                 stopExecutor);
     }
@@ -376,6 +378,8 @@ public final class DockerRuntime implements RuntimeDriver {
                         Arrays.stream(container.getNames()).noneMatch(name -> isNamedAfterTask(taskIds, name)))
                 .filter(container -> !List.of(container.getNames()).contains("/" + logDefaults.probeName()))
                 .forEach(this::remove);
+        Set<String> creators = owned.stream().map(container -> container.getLabels().get(OwnerLabels.TASK)).collect(Collectors.toSet());
+        resolverFiles.delete(id -> !taskIds.contains(id) && !creators.contains(id));
     }
 
     /**

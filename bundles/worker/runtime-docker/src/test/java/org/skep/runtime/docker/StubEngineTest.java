@@ -57,7 +57,7 @@ import org.skep.runtime.docker.container.ContainerLogReader;
 import org.skep.runtime.docker.container.DockerTaskController;
 import org.skep.runtime.docker.container.LogSizeLimiter;
 import org.skep.runtime.docker.container.OwnerLabels;
-import org.skep.runtime.docker.container.ResolverOptions;
+import org.skep.runtime.docker.container.ResolverFiles;
 import org.skep.runtime.docker.exec.DockerExecSession;
 import org.skep.runtime.docker.image.ImagePuller;
 
@@ -551,7 +551,7 @@ class StubEngineTest {
                     new ImagePuller(engine, Duration.ofSeconds(1)),
                     heard,
                     LOG_LIMITER,
-                    ResolverOptions.UNCHANGED,
+                    ResolverFiles.UNCHANGED,
                     threads,
                     threads);
             task.prepare();
@@ -615,7 +615,7 @@ class StubEngineTest {
                 new ImagePuller(engine, Duration.ofSeconds(1)),
                 withoutEvents,
                 LOG_LIMITER,
-                ResolverOptions.UNCHANGED,
+                ResolverFiles.UNCHANGED,
                 threads,
                 threads);
     }

@@ -84,7 +84,7 @@ public final class DockerTaskController implements TaskController {
     private final ImagePuller images;
     private final ContainerEventMonitor events;
     private final LogSizeLimiter logLimiter;
-    private final ResolverOptions resolverOptions;
+    private final ResolverFiles resolverFiles;
     private final ContainerLifecycle lifecycle;
     private final Set<ContainerLogReader> logs = ConcurrentHashMap.newKeySet();
     private final Set<DockerExecSession> execs = ConcurrentHashMap.newKeySet();
@@ -110,7 +110,7 @@ public final class DockerTaskController implements TaskController {
             ImagePuller images,
             ContainerEventMonitor events,
             LogSizeLimiter logLimiter,
-            ResolverOptions resolverOptions,
+            ResolverFiles resolverFiles,
             Executor inspectExecutor,
             Executor stopExecutor) {
         this.task = task;
@@ -120,7 +120,7 @@ public final class DockerTaskController implements TaskController {
         this.images = images;
         this.events = events;
         this.logLimiter = logLimiter;
-        this.resolverOptions = resolverOptions;
+        this.resolverFiles = resolverFiles;
         this.lifecycle = new ContainerLifecycle(task, engine, inspectExecutor, stopExecutor, this::stop);
     }
 
@@ -192,6 +192,7 @@ public final class DockerTaskController implements TaskController {
                         .exec());
             }
             connect(id, request.networks());
+            resolverFiles.beforeStart(task, container.originalTaskId(), id);
             resumePending = true;
             lifecycle.onCreated(id);
             return true;
@@ -259,12 +260,13 @@ public final class DockerTaskController implements TaskController {
         LogDriver log = logLimiter.apply(task);
         JsonNode body = request.body(networksByJoinAtCreation.get(true), log);
         if (!request.networks().isEmpty()) {
-            resolverOptions.apply(task.container(), body.withObjectProperty("HostConfig"));
+            resolverFiles.beforeCreation(task, body.withObjectProperty("HostConfig"));
         }
         JsonNode created = engine.call(client -> engine.raw().post(path, body));
         String id = created.path("Id").asText();
         checkWarnings(id, created.path("Warnings"));
         connect(id, networksByJoinAtCreation.get(false));
+        resolverFiles.beforeStart(task, task.id(), id);
         lifecycle.onCreated(id);
     }
 
@@ -455,7 +457,10 @@ public final class DockerTaskController implements TaskController {
 
     @Override
     public void remove() {
-        id().ifPresent(this::removeContainer);
+        id().ifPresent(id -> {
+            removeContainer(id);
+            resolverFiles.delete(lifecycle.eventTaskId());
+        });
         lifecycle.onRemoved();
         events.unwatch(lifecycle);
     }

@@ -1,5 +1,10 @@
 package org.skep.runtime.docker.container;
 
+import org.skep.runtime.docker.client.EngineSettingsReader;
+import org.skep.api.runtime.ResourceLimits;
+import org.skep.api.runtime.NetworkConnection;
+import org.skep.api.runtime.TaskDescription;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -18,7 +23,7 @@ import org.skep.api.runtime.ContainerConfig;
 import org.skep.api.runtime.NameResolution;
 import org.skep.api.runtime.TaskFile;
 
-class ResolverOptionsTest {
+class ResolverFilesTest {
 
     @TempDir
     private Path root;
@@ -62,13 +67,36 @@ class ResolverOptionsTest {
         assertThat(hostConfig).hasToString("{\"DnsOptions\":[\"attempts:2\"]}");
     }
 
+    @Test
+    void hostNameResolvesOnlyToAddressesThatPeersReach() {
+        NetworkConnection ingress = new NetworkConnection("0-ingress", List.of(), List.of("10.60.0.5/16"), true);
+        files().beforeCreation(task(container(), List.of(ingress)), hostConfig);
+        assertThat(hostConfig).isEmpty();
+
+        TaskDescription task = task(container(), List.of(ingress, new NetworkConnection("front", List.of(), List.of("10.0.1.7/24"))));
+        files().beforeCreation(task, hostConfig);
+        files().beforeStart(task, task.id(), "0123456789abcdef");
+
+        assertThat(mountedFile()).content().endsWith("ip6-allrouters\n10.0.1.7\t0123456789ab\n");
+        files().delete(task.id());
+        assertThat(mountedFile()).doesNotExist();
+    }
+
     private static ContainerConfig.Builder container(String... options) {
         return ContainerConfig.of("web")
                 .names(new NameResolution(List.of(), List.of("10.0.1.1"), List.of(), List.of(options)));
     }
 
     private void apply(ContainerConfig.Builder container) {
-        new ResolverOptions(Optional.of(root), root.resolve("resolver")).apply(container.build(), hostConfig);
+        files().beforeCreation(task(container, List.of()), hostConfig);
+    }
+
+    private ResolverFiles files() {
+        return new ResolverFiles(Optional.of(root), new EngineSettingsReader(root), root.resolve("containers"), owner -> owner);
+    }
+
+    private static TaskDescription task(ContainerConfig.Builder container, List<NetworkConnection> networks) {
+        return new TaskDescription("task", "web.1", "service", "web", "node", container.build(), ResourceLimits.NONE, List.of(), networks, Map.of());
     }
 
     private Path mountedFile() {
