@@ -1,5 +1,6 @@
 package org.skep.volumes.backup;
 
+import java.util.function.Predicate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -48,7 +49,7 @@ import org.skep.store.volume.VolumeLease;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Queues the backups that are due, starts queued runs, and fails the runs that an earlier leader left unfinished. */
+/** Queues the backups that are due, starts queued runs, and ends the runs that an earlier leader left unfinished. */
 @Component(service = {})
 @SatisfyingConditionTarget("(osgi.condition.id=skep.leader)")
 public final class BackupReconciler implements Reconciler {
@@ -112,18 +113,22 @@ public final class BackupReconciler implements Reconciler {
     /** No new leader takes over, so stopped tasks would otherwise wait for the locks to expire. */
     private void releaseVolumes() throws InterruptedException {
         try {
-            for (Volume volume : store.view().volumes().by(UNSETTLED).stream().toList()) {
-                if (BackupRuns.active(volume).isPresent()) {
-                    BackupRuns.update(store, volume.getId(), this::suspendRun);
-                }
-            }
+            suspendRuns(run -> true, "the bundle org.skep.volumes was stopped");
         } catch (SkepException e) {
             LOG.warn("cannot release the volumes of interrupted backups before their locks expire: {}", e.line());
         }
     }
 
-    /** A backup starts again with the bundle. Any other run fails, because by then it could destroy newer data. */
-    private Volume suspendRun(Volume volume) {
+    private void suspendRuns(Predicate<VolumeBackupRun> selected, String cause) throws InterruptedException {
+        for (Volume volume : store.view().volumes().by(UNSETTLED).stream().toList()) {
+            if (BackupRuns.active(volume).filter(selected).isPresent()) {
+                BackupRuns.update(store, volume.getId(), current -> suspendRun(current, cause));
+            }
+        }
+    }
+
+    /** A backup starts again. Any other run fails, because by then it could destroy newer data. */
+    private Volume suspendRun(Volume volume, String cause) {
         return BackupRuns.active(volume)
                 .map(run -> withoutLock(
                         run,
@@ -134,7 +139,7 @@ public final class BackupReconciler implements Reconciler {
                                 : BackupRuns.fail(
                                         volume,
                                         run.getId(),
-                                        interrupted(run, "the bundle org.skep.volumes was stopped"),
+                                        interrupted(run, cause),
                                         loop.now())))
                 .orElse(volume);
     }
@@ -164,6 +169,7 @@ public final class BackupReconciler implements Reconciler {
 
     @Override
     public void resync(View view) throws InterruptedException {
+        suspendRuns(this::isAbandoned, "the leader changed or restarted");
         reconcile();
     }
 
@@ -210,13 +216,17 @@ public final class BackupReconciler implements Reconciler {
     /** Also removes the run's lock, so that stopped tasks start without waiting for the lock to expire. */
     private Volume failAbandonedRun(Volume volume, Instant now) {
         Optional<VolumeBackupRun> abandoned = BackupRuns.active(volume)
-                .filter(run -> run.getState() == VolumeBackupRun.State.RUNNING && !threads.containsKey(run.getId()));
+                .filter(this::isAbandoned);
         if (abandoned.isEmpty()) {
             return volume;
         }
         VolumeBackupRun run = abandoned.get();
         return withoutLock(
-                run, BackupRuns.fail(volume, run.getId(), interrupted(run, "the leader changed or restarted"), now));
+                run, BackupRuns.fail(volume, run.getId(), interrupted(run, "the leader could not store its progress"), now));
+    }
+
+    private boolean isAbandoned(VolumeBackupRun run) {
+        return run.getState() == VolumeBackupRun.State.RUNNING && !threads.containsKey(run.getId());
     }
 
     /** Queues a due backup and stores the next due time in one change, so that no leader repeats or loses a run. */

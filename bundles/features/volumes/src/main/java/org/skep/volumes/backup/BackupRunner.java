@@ -100,7 +100,7 @@ final class BackupRunner implements Runnable {
                 BackupRuns.update(store, volumeId, result);
             }
         } catch (InterruptedException e) {
-            // The next leader fails the run and removes its lock.
+            // The next leader repeats or fails the run, and removes its lock.
             Thread.currentThread().interrupt();
         } catch (SkepException e) {
             LOG.warn("cannot record the {} of volume {}: {}", BackupRuns.noun(run), volumeName, e.getMessage());

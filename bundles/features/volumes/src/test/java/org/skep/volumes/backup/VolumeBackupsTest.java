@@ -314,13 +314,15 @@ class VolumeBackupsTest {
     }
 
     @Test
-    void newLeaderReleasesTasksOfInterruptedBackup() throws Exception {
+    void newLeaderRepeatsInterruptedBackup() throws Exception {
         startHangingBackup();
 
         leader.close(ComponentConstants.DEACTIVATION_REASON_REFERENCE);
+        nodes.hangingStep = Action.UNRECOGNIZED;
         startLeader();
 
-        assertThat(awaitResult().getProblem().getCode()).isEqualTo("BACKUP_INTERRUPTED");
+        assertThat(awaitResult().getState()).isEqualTo(VolumeBackupRun.State.SUCCEEDED);
+        assertThat(volume().hasLock()).isFalse();
     }
 
     @Test
