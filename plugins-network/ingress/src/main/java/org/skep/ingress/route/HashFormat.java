@@ -19,6 +19,7 @@ enum HashFormat {
     MD5_CRYPT("\\$1\\$[./A-Za-z0-9]{1,8}\\$[./A-Za-z0-9]{22}"),
     SHA256_CRYPT("\\$5\\$(rounds=[1-9][0-9]{3,5}\\$)?[./A-Za-z0-9]{1,16}\\$[./A-Za-z0-9]{43}"),
     SHA512_CRYPT("\\$6\\$(rounds=[1-9][0-9]{3,5}\\$)?[./A-Za-z0-9]{1,16}\\$[./A-Za-z0-9]{86}"),
+    DES("[./A-Za-z0-9]{12}[.26AEIMQUYcgkosw]"),
     SHA1("\\{SHA}[+/A-Za-z0-9]{27}="),
     SALTED_SHA1("\\{SSHA}([+/A-Za-z0-9]{4}){7,20}([+/A-Za-z0-9]{2}==|[+/A-Za-z0-9]{3}=)?");
 
@@ -44,7 +45,7 @@ enum HashFormat {
         return switch (this) {
             case BCRYPT -> OpenBSDBCrypt.checkPassword(hash, password);
             case APR1 -> isEqual(hash, Md5Crypt.apr1Crypt(password, hash));
-            case MD5_CRYPT, SHA256_CRYPT, SHA512_CRYPT -> isEqual(hash, Crypt.crypt(password, hash));
+            case DES, MD5_CRYPT, SHA256_CRYPT, SHA512_CRYPT -> isEqual(hash, Crypt.crypt(password, hash));
             case SHA1, SALTED_SHA1 ->
                 verifySha1(Base64.getDecoder().decode(hash.substring(hash.indexOf('}') + 1)), password);
         };

@@ -57,6 +57,7 @@ public record PasswordList(List<SecretValue> credentials, Map<String, SecretValu
                     + (users.isEmpty() ? "no line user:password" : "more than " + MAX_USERS + " users"));
         }
         boolean htpasswd = users.stream().anyMatch(Line::isHashed);
+        boolean mayBeDes = resemblesDesHashes(content);
         List<SecretValue> credentials = new ArrayList<>();
         Map<String, SecretValue> hashes = new HashMap<>();
         List<String> ignored = new ArrayList<>();
@@ -64,6 +65,9 @@ public record PasswordList(List<SecretValue> credentials, Map<String, SecretValu
             try {
                 if (!line.isHashed()) {
                     credentials.addAll(line.credentials(htpasswd));
+                    if (mayBeDes && line.user().getBytes(StandardCharsets.UTF_8).length <= MAX_HASHED_USER_BYTES) {
+                        hashes.putIfAbsent(line.user(), new SecretValue(line.password().split(":", 2)[0]));
+                    }
                 } else if (hashes.putIfAbsent(line.user(), line.hash()) != null) {
                     throw line.invalid("repeats a user; remove one of the lines");
                 }

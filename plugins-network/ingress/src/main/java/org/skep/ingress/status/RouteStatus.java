@@ -87,7 +87,7 @@ public record RouteStatus(String address, String service, String target, String 
                 && view.secret(secret).filter(PasswordList::resemblesDesHashes).isPresent()) {
             warnings.add(
                     prefix + "secret " + secret
-                            + " seems to have DES hashes, which Skep reads as plain passwords; create the lines with \"htpasswd -nB USER\"");
+                            + " seems to have DES hashes, whose text is also accepted as the password; create the lines with \"htpasswd -nB USER\"");
         }
         if (!secret.isEmpty()) {
             view.secret(secret)

@@ -1,5 +1,7 @@
 package org.skep.ingress.route;
 
+import org.apache.commons.codec.digest.Crypt;
+import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,6 +41,17 @@ class PasswordListTest {
                 .hasMessageStartingWith("line 2 ")
                 .hasMessageContaining(cause)
                 .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void acceptsThePasswordOfALineThatMayBeADesHash() throws IOException {
+        String hash = Crypt.crypt("hunter2", "ab");
+
+        PasswordList list = PasswordList.parse(new SecretValue("ann:" + hash));
+
+        assertThat(list.hashes()).containsOnlyKeys("ann");
+        assertThat(HashFormat.matches(hash, "hunter2".getBytes(StandardCharsets.UTF_8))).isTrue();
+        assertThat(HashFormat.matches(hash, "hunter3".getBytes(StandardCharsets.UTF_8))).isFalse();
     }
 
     @Test
