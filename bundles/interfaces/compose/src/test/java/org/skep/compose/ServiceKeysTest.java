@@ -542,6 +542,27 @@ class ServiceKeysTest {
     }
 
     @Test
+    void containerNameIsAnAliasUnlessAServiceHasThatName() {
+        InMemoryProject project = InMemoryProject.compose("""
+                services:
+                  web: {image: a, container_name: front}
+                  old: {image: a, container_name: web}
+                """);
+
+        assertThat(project.service("web").spec().getTask().getNetworks(0).getAliasesList()).containsExactly("front", "web");
+        assertThat(project.service("old").spec().getTask().getNetworks(0).getAliasesList()).containsExactly("old");
+    }
+
+    @Test
+    void warnsAboutAPullPolicyThatAStackDoesNotFollow() {
+        assertThat(InMemoryProject.compose("""
+                services:
+                  web: {image: a, pull_policy: never}
+                  db: {image: a, pull_policy: always}
+                """).problems()).singleElement().asString().contains("web", "--resolve-image");
+    }
+
+    @Test
     void keepsComposeOnlySettings() {
         Service service = InMemoryProject.compose("""
                 services:

@@ -343,7 +343,10 @@ final class ComposeServiceDraft {
             task().setRestart(ServiceDefaults.RESTART.toBuilder().setCondition(RestartCondition.NONE));
         }
         setSwap(where);
-        setNetworks(where);
+        setNetworks(where, activeServices);
+        if (project.dialect() == Dialect.STACK && !Set.of("", "always").contains(pullPolicy)) {
+            entry.findPath("pull_policy").orElse(where).warn("this key has no effect in a stack, which uses the newest image of a tag: see --resolve-image and --build");
+        }
         return Optional.of(
                 new Service(spec.build(), !image.isEmpty(), build, dependsOn, profiles, containerName, pullPolicy));
     }
@@ -446,7 +449,7 @@ final class ComposeServiceDraft {
         });
     }
 
-    private void setNetworks(ValuePath where) {
+    private void setNetworks(ValuePath where, Set<String> activeServices) {
         if (!predefinedNetwork.isEmpty()) {
             task().addNetworks(NetworkAttachmentConfig.newBuilder().setTarget(predefinedNetwork));
             return;
@@ -455,11 +458,16 @@ final class ComposeServiceDraft {
             networks.put(
                     DEFAULT_NETWORK, new NetworkKeys.Attachment(NetworkAttachmentConfig.getDefaultInstance(), where));
         }
+        // With "compose", the alias is added when the service is bound to its node.
+        List<String> containerAlias = project.dialect() == Dialect.STACK && containerName.matches("[a-zA-Z0-9][\\w.-]{0,62}") && !activeServices.contains(containerName)
+                ? List.of(containerName)
+                : List.of();
         List<NetworkAttachmentConfig> attachments = new ArrayList<>();
         networks.forEach((key, attachment) -> project.findNetwork(key, attachment.where())
                 .ifPresent(network -> attachments.add(attachment.config().toBuilder()
                         .setTarget(network.spec().getAnnotations().getName())
                         .addAllAliases(aliases)
+                        .addAllAliases(containerAlias)
                         .addAliases(name)
                         .build())));
         attachments.sort(Comparator.comparing(NetworkAttachmentConfig::getTarget));

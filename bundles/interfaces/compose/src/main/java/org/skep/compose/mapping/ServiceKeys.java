@@ -58,7 +58,7 @@ final class ServiceKeys {
                     "container_name",
                     ScalarParser.STRING,
                     ComposeServiceDraft::containerName,
-                    "With `compose`, adds a DNS alias on the service's networks, but does not rename the container. `stack deploy` ignores this key."),
+                    "Adds a DNS alias on the service's networks, but does not rename the container."),
             SchemaKey.of(
                     "depends_on",
                     DEPENDENCIES,
@@ -73,7 +73,7 @@ final class ServiceKeys {
                     "pull_policy",
                     ScalarParser.STRING,
                     ComposeServiceDraft::pullPolicy,
-                    "When `compose` pulls the image: `missing` (default), `always` or `never`. `build` rebuilds the image. `stack deploy` ignores this key."),
+                    "When `compose` pulls the image: `missing` (default), `always` or `never`. `build` rebuilds the image. `stack deploy` behaves like `always`, and warns about other values."),
             SchemaKey.unsupported("pull_refresh_after", "use `compose pull` instead"),
             SchemaKey.ignored(
                     "extends",
