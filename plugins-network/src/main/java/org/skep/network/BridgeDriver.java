@@ -12,7 +12,7 @@ import org.skep.api.network.PredefinedNetworks;
  * The bridge network driver. Containers on the same bridge resolve each other by name and are isolated from other
  * bridges.
  */
-@Component(property = "skep.driver=bridge")
+@Component(property = {"skep.driver=bridge", NetworkDriver.ISOLATED + "=true"})
 public final class BridgeDriver implements NetworkDriver {
 
     private final EngineNetworks engine;

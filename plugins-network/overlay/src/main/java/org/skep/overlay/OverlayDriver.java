@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
 @Component(
         service = {NetworkDriver.class, Departure.class},
         property = {
-            "skep.driver=overlay",
+            "skep.driver=overlay", NetworkDriver.ISOLATED + "=true",
             "service.ranking:Integer=1000",
             NetworkDriver.SOURCE_ADDRESS + "=" + PolicyRouting.SOURCE
         },

@@ -13,7 +13,7 @@ public interface HostAccessGuard {
 
     void createVolume(String name, Driver driver);
 
-    void createNetwork(String name, String driver);
+    void createHostNetwork(String name);
 
     /** @param name the stack, for a build of a stack */
     void buildImage(String name);

@@ -90,7 +90,7 @@ public final class EngineConfigNetworks implements ConfigNetworks {
                     "a user who is limited to stacks cannot use --config-only",
                     "ask an admin");
         }
-        control.hostAccess().createNetwork(spec.getAnnotations().getName(), "macvlan");
+        control.hostAccess().createHostNetwork(spec.getAnnotations().getName());
     }
 
     private boolean usesEngine() {

@@ -17,6 +17,13 @@ public interface NetworkDriver {
     String SOURCE_ADDRESS = "skep.source.address";
 
     /**
+     * A service property: {@code true} if no network of this driver gives a task an interface of its host, and otherwise
+     * {@code false}. Restricted operators can create networks only with {@code true}, and cannot attach services to
+     * networks with {@code false}.
+     */
+    String ISOLATED = "skep.network.isolated";
+
+    /**
      * Validates a network before it is created.
      *
      * @throws org.skep.api.SkepException if the network is invalid; the message should name the problem and the valid

@@ -1,5 +1,7 @@
 package org.skep.control.server;
 
+import java.util.concurrent.ConcurrentHashMap;
+import org.skep.protocol.Network.Isolation;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -24,6 +26,7 @@ public final class ManagerDriverRegistry {
 
     private final DriverTable<VolumeDriver> volumeDrivers = new DriverTable<>();
     private final DriverTable<NetworkDriver> networkDrivers = new DriverTable<>();
+    private final Map<NetworkDriver, Isolation> isolation = new ConcurrentHashMap<>();
     private final List<HostNetworking> hostNetworkingServices = new CopyOnWriteArrayList<>();
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -37,11 +40,21 @@ public final class ManagerDriverRegistry {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void bindNetwork(NetworkDriver driver, Map<String, Object> properties) {
+        isolation.put(driver, switch (String.valueOf(properties.get(NetworkDriver.ISOLATED))) {
+            case "true" -> Isolation.ISOLATED;
+            case "false" -> Isolation.HOST_ACCESS;
+            default -> Isolation.UNDECLARED;
+        });
         networkDrivers.add(driver, properties);
     }
 
     void unbindNetwork(NetworkDriver driver) {
         networkDrivers.remove(driver);
+        isolation.remove(driver);
+    }
+
+    public Isolation isolation(NetworkDriver driver) {
+        return isolation.getOrDefault(driver, Isolation.UNDECLARED);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)

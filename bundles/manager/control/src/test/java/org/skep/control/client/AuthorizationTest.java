@@ -1,5 +1,8 @@
 package org.skep.control.client;
 
+import org.skep.control.server.network.FakeOverlayDriver;
+import org.skep.protocol.NetworkSpec;
+import java.util.HashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -449,13 +452,27 @@ class AuthorizationTest extends AuthorizationTestBase {
                                         .setName("plugin")
                                         .putOptions("mountpoint", "/")
                                         .build()),
-                control -> control.hostAccess().createNetwork("lan", "ipvlan"),
+                control -> control.hostAccess().createHostNetwork("lan"),
                 control -> control.hostAccess().buildImage("web"))) {
             restrict(true);
             assertThat(outcome(Role.OPERATOR, call)).isEqualTo("FORBIDDEN");
             restrict(false);
             assertThat(outcome(Role.OPERATOR, call)).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, ''", "false, FORBIDDEN", "'', FORBIDDEN"})
+    void restrictedOperatorCreatesOnlyNetworksWhoseDriverDeclaresIsolation(String isolates, String outcome) throws InterruptedException {
+        Map<String, Object> properties = new HashMap<>(Map.of("skep.driver", "plugin"));
+        if (!isolates.isEmpty()) {
+            properties.put("skep.network.isolated", isolates);
+        }
+        managers.get("a").local.drivers().bindNetwork(new FakeOverlayDriver(), properties);
+        restrict(true);
+
+        assertThat(outcome(Role.OPERATOR, control -> control.leader().call(leader -> leader.createNetwork(NetworkSpec.newBuilder()
+                .setAnnotations(named("net")).setDriverConfig(Driver.newBuilder().setName("plugin")).build())))).isEqualTo(outcome);
     }
 
     @Test

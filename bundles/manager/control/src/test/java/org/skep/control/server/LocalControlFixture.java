@@ -1,5 +1,6 @@
 package org.skep.control.server;
 
+import org.skep.api.network.NetworkDriver;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -59,7 +60,7 @@ public final class LocalControlFixture {
         access.bindStore(store);
         access.bindConsensus(consensus);
         drivers.bindVolume(new ValidatingVolumeDriver(), Map.of("skep.driver", "local"));
-        drivers.bindNetwork(new ValidatingNetworkDriver(), Map.of("skep.driver", "bridge"));
+        drivers.bindNetwork(new ValidatingNetworkDriver(), Map.of("skep.driver", "bridge", NetworkDriver.ISOLATED, "true"));
         changes.bindStore(store);
         PlacementStrategyRegistry strategies = new PlacementStrategyRegistry();
         NetworkOperations networks = new NetworkOperations(access, drivers);

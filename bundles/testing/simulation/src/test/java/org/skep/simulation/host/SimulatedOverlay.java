@@ -7,7 +7,7 @@ import org.skep.api.network.NetworkDriver;
 /** An overlay driver that carries no traffic. The leader still allocates the addresses, and agents wait for them. */
 public record SimulatedOverlay() implements NetworkDriver {
 
-    public static final Map<String, Object> PROPERTIES = Map.of("skep.driver", "overlay");
+    public static final Map<String, Object> PROPERTIES = Map.of("skep.driver", "overlay", ISOLATED, "true");
 
     @Override
     public boolean spansSwarm() {

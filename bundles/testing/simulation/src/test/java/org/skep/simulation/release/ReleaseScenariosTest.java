@@ -1,5 +1,6 @@
 package org.skep.simulation.release;
 
+import org.skep.simulation.host.SimulatedOverlay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.control.server.ManagerFixture.assertRefused;
 import static org.skep.simulation.release.Shop.ADMIN;
@@ -822,7 +823,7 @@ class ReleaseScenariosTest {
 
     @Test
     void portOfTheOldRevisionStaysReservedUntilAReleaseSucceeds() throws InterruptedException {
-        shop.swarm.fixture.drivers().bindNetwork(new FakeOverlayDriver(), Map.of("skep.driver", "overlay"));
+        shop.swarm.fixture.drivers().bindNetwork(new FakeOverlayDriver(), SimulatedOverlay.PROPERTIES);
         Consumer<ServiceSpec.Builder> publish = service ->
                 service.getEndpointBuilder().addPorts(ManagerFixture.port(8091, PortConfig.PublishMode.INGRESS));
         ServiceSpec.Builder other = SampleServices.service("other", "app:good");

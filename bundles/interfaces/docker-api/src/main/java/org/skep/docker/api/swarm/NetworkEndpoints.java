@@ -201,11 +201,10 @@ public record NetworkEndpoints(
             }
             call.respond(201, Map.of("Id", network.getId(), "Warning", warning.toString()));
         } else {
-            // This call only checks that the user may create such a network. The engine creates the network.
-            // A configuration selects the host's interface for a macvlan network.
-            boolean configOnly = json.get("ConfigOnly").map(JsonValue::flag).orElse(false);
-            control.hostAccess()
-                    .createNetwork(json.get("Name").map(JsonValue::text).orElse(""), configOnly ? "macvlan" : driver);
+            // Of the engine's own networks, only a bridge is known to be isolated. A configuration selects an interface.
+            if (json.get("ConfigOnly").map(JsonValue::flag).orElse(false) || !List.of("", "bridge").contains(driver)) {
+                control.hostAccess().createHostNetwork(json.get("Name").map(JsonValue::text).orElse(""));
+            }
             call.respond(
                     201,
                     engine.send("POST", "/networks/create", withAuthorizedDriver(json, driver))

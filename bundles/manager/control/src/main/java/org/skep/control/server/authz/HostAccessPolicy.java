@@ -1,5 +1,6 @@
 package org.skep.control.server.authz;
 
+import org.skep.protocol.NetworkIsolation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,9 +40,6 @@ import org.skep.store.volume.VolumeUse;
  * the task may run code from the volume.
  */
 public record HostAccessPolicy(View view, StackScope scope) {
-
-    /** Drivers that put a container on the host's own interfaces. */
-    private static final Set<String> HOST_NETWORK_DRIVERS = Set.of(PredefinedNetworks.HOST, "macvlan", "ipvlan");
 
     /** File system types of the local volume driver that do not expose files of the host. */
     private static final Set<String> ISOLATED_TYPES = Set.of("tmpfs", "nfs", "nfs4", "cifs");
@@ -156,7 +154,7 @@ public record HostAccessPolicy(View view, StackScope scope) {
                                 .get(attachment.getTarget())
                                 .or(() -> view.networks().named(attachment.getTarget()))
                                 .stream())
-                        .filter(HostAccessPolicy::isHostNetwork)
+                        .filter(network -> NetworkIsolation.of(network) == Network.Isolation.HOST_ACCESS)
                         .map(network -> "host networking (network " + Names.of(network) + ")")
                         .findFirst())
                 .or(() -> nodes.get()
@@ -202,14 +200,6 @@ public record HostAccessPolicy(View view, StackScope scope) {
                 || options.entrySet().stream()
                         .anyMatch(option -> option.toString().contains(TEMPLATE_START))
                 || (options.containsKey("device") && !ISOLATED_TYPES.contains(options.getOrDefault("type", "")));
-    }
-
-    static boolean isHostNetwork(Network network) {
-        return isHostNetwork(network.getSpec().getDriverConfig().getName());
-    }
-
-    static boolean isHostNetwork(String driver) {
-        return HOST_NETWORK_DRIVERS.contains(driver);
     }
 
     private static boolean changesSecurityProfile(Privileges privileges) {
@@ -317,11 +307,10 @@ public record HostAccessPolicy(View view, StackScope scope) {
         }
     }
 
-    public static void checkNetwork(Principal caller, String name, String driver) {
-        if (isHostNetwork(driver)) {
-            caller.require(
-                    Permission.HOST_ACCESS,
-                    () -> "network " + ErrorValues.sanitize(name) + " uses an interface of the host, which");
-        }
+    /** Checks that the caller may create a network that is not known to isolate its tasks. */
+    public static void checkNetwork(Principal caller, String name) {
+        caller.require(
+                Permission.HOST_ACCESS,
+                () -> "network " + ErrorValues.sanitize(name) + " may use an interface of the host, which");
     }
 }

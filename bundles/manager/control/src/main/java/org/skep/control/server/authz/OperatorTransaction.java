@@ -1,5 +1,6 @@
 package org.skep.control.server.authz;
 
+import org.skep.protocol.NetworkIsolation;
 import com.google.protobuf.Message;
 import java.util.Optional;
 import org.skep.api.command.StackScope;
@@ -36,11 +37,8 @@ public record OperatorTransaction(Transaction tx, Principal caller, StackScope s
             HostAccessPolicy.checkVolume(
                     caller, Names.of(volume), volume.getSpec().getDriver());
             policy.checkVolumeUse(caller, Names.of(volume));
-        } else if (object instanceof Network network && policy.restrictsOperators()) {
-            HostAccessPolicy.checkNetwork(
-                    caller,
-                    Names.of(network),
-                    network.getSpec().getDriverConfig().getName());
+        } else if (object instanceof Network network && policy.restrictsOperators() && NetworkIsolation.of(network) != Network.Isolation.ISOLATED) {
+            HostAccessPolicy.checkNetwork(caller, Names.of(network));
         }
         tx.create(checked);
     }

@@ -33,8 +33,8 @@ public record LocalHostAccessGuard(
     }
 
     @Override
-    public void createNetwork(String name, String driver) {
-        restrictedCaller().ifPresent(user -> HostAccessPolicy.checkNetwork(user, name, driver));
+    public void createHostNetwork(String name) {
+        restrictedCaller().ifPresent(user -> HostAccessPolicy.checkNetwork(user, name));
     }
 
     /**

@@ -10,7 +10,7 @@ import org.skep.control.server.ManagerFixture;
 public final class FakeOverlayDriver implements NetworkDriver {
 
     public static void bind(ManagerFixture manager) {
-        manager.drivers.bindNetwork(new FakeOverlayDriver(), Map.of("skep.driver", "overlay"));
+        manager.drivers.bindNetwork(new FakeOverlayDriver(), Map.of("skep.driver", "overlay", ISOLATED, "true"));
     }
 
     @Override

@@ -6,7 +6,8 @@ import org.skep.api.network.NetworkDescription;
 import org.skep.api.network.NetworkDriver;
 
 /** Connects tasks to a network that already exists in each node's engine. The option "network" names that network. */
-@Component(property = "skep.driver=PLUGIN_NAME")
+// The option can name the host's network. Set ISOLATED to true only if no network gives access to the host.
+@Component(property = {"skep.driver=PLUGIN_NAME", NetworkDriver.ISOLATED + "=false"})
 public final class ExistingNetworkDriver implements NetworkDriver {
 
     private static final String NETWORK = "network";
