@@ -142,7 +142,7 @@ record ConfigOnlyNetwork(Network config) {
             withSubnet((String) json.get("Subnet"))
                     .withIpRange((String) json.get("IPRange"))
                     .withGateway((String) json.get("Gateway"));
-            auxiliaryAddresses = json.get("AuxiliaryAddresses");
+            auxiliaryAddresses = RouterAddresses.read().addTo(json);
         }
 
         public Object getAuxiliaryAddresses() {
