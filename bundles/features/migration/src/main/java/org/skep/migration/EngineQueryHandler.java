@@ -1,5 +1,9 @@
 package org.skep.migration;
 
+import org.skep.api.util.ChildProcess;
+import java.util.concurrent.TimeoutException;
+import java.io.IOException;
+import java.util.List;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
@@ -27,6 +31,8 @@ public final class EngineQueryHandler implements NodeRequestProvider {
     /** Leaves room within gRPC's message size limit. */
     private static final int MAX_REPORT_BYTES = 3_500_000;
 
+    private static final int MAX_RULES = 1_000;
+
     private final NodeConfig config;
 
     @Activate
@@ -49,7 +55,7 @@ public final class EngineQueryHandler implements NodeRequestProvider {
     private EngineReport query(EngineQuery query) throws InterruptedException {
         try {
             return switch (query.getKind()) {
-                case INFO -> send("GET", "/info");
+                case INFO -> send("GET", "/info").toBuilder().addAllUserRules(userRules()).build();
                 case CONTAINERS -> send("GET", "/containers/json");
                 case ALL_CONTAINERS -> send("GET", "/containers/json?all=1");
                 case NETWORKS -> send("GET", "/networks");
@@ -60,6 +66,16 @@ public final class EngineQueryHandler implements NodeRequestProvider {
             };
         } catch (SkepException e) {
             return problem(e.getMessage());
+        }
+    }
+
+    private static List<String> userRules() throws InterruptedException {
+        ProcessBuilder iptables = new ProcessBuilder("sh", "-c", "PATH=$PATH:/usr/sbin:/sbin exec iptables -w -S DOCKER-USER");
+        try {
+            ChildProcess.Result result = ChildProcess.run(iptables, new byte[0], TIMEOUT);
+            return result.status() == 0 ? result.output().lines().limit(MAX_RULES).toList() : List.of();
+        } catch (IOException | TimeoutException e) {
+            return List.of();
         }
     }
 

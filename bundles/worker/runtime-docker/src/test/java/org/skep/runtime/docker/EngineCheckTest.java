@@ -1,5 +1,7 @@
 package org.skep.runtime.docker;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.model.Info;
@@ -19,5 +21,12 @@ class EngineCheckTest {
                 .singleElement()
                 .asString()
                 .contains("as a snap");
+    }
+
+    @Test
+    void reportsSelinux() throws IOException {
+        Info info = new ObjectMapper().readValue("{\"SecurityOptions\": [\"name=selinux\"]}", Info.class);
+
+        assertThat(EngineCheck.check(info)).singleElement().asString().contains("label=disable");
     }
 }

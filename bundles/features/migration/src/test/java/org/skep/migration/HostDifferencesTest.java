@@ -1,0 +1,63 @@
+package org.skep.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.docker.json.JsonReader;
+import org.skep.docker.json.JsonValue;
+
+class HostDifferencesTest {
+    private static final String STATE = """
+            {"Services": [{"Spec": {"Name": "web", "EndpointSpec": {"Ports": [{"PublishedPort": 9001}]},
+                                    "TaskTemplate": {"ContainerSpec": {"Secrets": [{"SecretName": "key"}]}}}}]}
+            """;
+
+    private final Findings findings = new Findings();
+    private final HostDifferences differences = new HostDifferences(
+            new SwarmModeState(JsonReader.read(STATE.getBytes(StandardCharsets.UTF_8))),
+            new SwarmModeNode(JsonValue.of(Map.of("Description", Map.of("Hostname", "host1")))),
+            findings);
+
+    @ParameterizedTest
+    @CsvSource({
+        "-p tcp -m tcp --dport 9001 -j DROP, true",
+        "-o docker_gwbridge -j DROP, true",
+        "-j ufw-user-forward, true",
+        "-i eth0 -p tcp -m conntrack --ctorigdstport 9001 -j DROP, false",
+        "-j RETURN, false"
+    })
+    void warnsAboutRulesThatDependOnTheDestination(String rule, boolean warns) {
+        differences.checkFirewall(List.of("-N DOCKER-USER", "-A DOCKER-USER " + rule));
+
+        assertThat(output().contains("node host1 has the firewall rule")).isEqualTo(warns);
+    }
+
+    @Test
+    void warnsIfTheRulesAreUnknown() {
+        differences.checkFirewall(List.of());
+
+        assertThat(output()).contains("has not reported", "a closed port can open");
+    }
+
+    @Test
+    void warnsAboutSecretsOnlyWithSelinux() {
+        differences.checkSelinux(JsonValue.of(Map.of("SecurityOptions", List.of("name=seccomp"))));
+        assertThat(output()).isEmpty();
+
+        differences.checkSelinux(JsonValue.of(Map.of("SecurityOptions", List.of("name=selinux"))));
+        assertThat(output()).contains("service web cannot read its secrets");
+    }
+
+    private String output() {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        findings.report("migrate", new PrintStream(text, true, StandardCharsets.UTF_8));
+        return text.toString(StandardCharsets.UTF_8);
+    }
+}
