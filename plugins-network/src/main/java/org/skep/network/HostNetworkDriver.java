@@ -6,7 +6,9 @@ import org.skep.api.network.NetworkDriver;
 import org.skep.api.network.PredefinedNetworks;
 
 /** The driver for the host's own network, which has no isolation and no published ports. Works with every runtime. */
-@Component(service = NetworkDriver.class, property = {"skep.driver=host", NetworkDriver.ISOLATED + "=false"})
+@Component(
+        service = NetworkDriver.class,
+        property = {"skep.driver=host", NetworkDriver.ISOLATED + "=false"})
 public final class HostNetworkDriver extends PredefinedNetworkDriver {
 
     @Activate

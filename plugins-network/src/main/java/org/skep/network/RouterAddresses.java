@@ -36,7 +36,8 @@ record RouterAddresses(List<String> routes) {
         Cidr.parseIpv4(String.valueOf(pool.get("Subnet"))).ifPresent(subnet -> Stream.concat(
                         gateways(),
                         // The host may have no address on the LAN. Most routers have the first address.
-                        Stream.of(address(subnet.network().address().add(BigInteger.ONE))).filter(any -> gateway.isEmpty()))
+                        Stream.of(address(subnet.network().address().add(BigInteger.ONE)))
+                                .filter(any -> gateway.isEmpty()))
                 .filter(subnet::contains)
                 .map(Cidr::hostAddress)
                 .filter(router -> !router.equals(gateway) && !reserved.containsValue(router))
@@ -48,7 +49,8 @@ record RouterAddresses(List<String> routes) {
         return routes.stream()
                 .skip(1)
                 .map(line -> Integer.parseUnsignedInt(line.split("\\s+")[2], 16))
-                .map(value -> ByteOrder.nativeOrder().equals(ByteOrder.LITTLE_ENDIAN) ? Integer.reverseBytes(value) : value)
+                .map(value ->
+                        ByteOrder.nativeOrder().equals(ByteOrder.LITTLE_ENDIAN) ? Integer.reverseBytes(value) : value)
                 .map(value -> address(BigInteger.valueOf(Integer.toUnsignedLong(value))));
     }
 

@@ -12,14 +12,23 @@ class RouterAddressesTest {
 
     @Test
     void reservesTheRouterOfTheHostAndTheFirstAddress() {
-        assertThat(routers.addTo(Map.of("Subnet", "192.168.1.0/24")).values()).containsExactly("192.168.1.1", "192.168.1.254");
-        assertThat(routers.addTo(Map.of("Subnet", "10.0.0.0/24", "Gateway", "")).values()).containsExactly("10.0.0.1");
+        assertThat(routers.addTo(Map.of("Subnet", "192.168.1.0/24")).values())
+                .containsExactly("192.168.1.1", "192.168.1.254");
+        assertThat(routers.addTo(Map.of("Subnet", "10.0.0.0/24", "Gateway", "")).values())
+                .containsExactly("10.0.0.1");
     }
 
     @Test
     void reservesNoAddressTwice() {
-        assertThat(routers.addTo(Map.of("Subnet", "192.168.1.0/24", "Gateway", "192.168.1.254"))).isEmpty();
-        assertThat(routers.addTo(Map.of("Subnet", "192.168.1.0/24", "Gateway", "192.168.1.1", "AuxiliaryAddresses", Map.of("mine", "192.168.1.254"))))
+        assertThat(routers.addTo(Map.of("Subnet", "192.168.1.0/24", "Gateway", "192.168.1.254")))
+                .isEmpty();
+        assertThat(routers.addTo(Map.of(
+                        "Subnet",
+                        "192.168.1.0/24",
+                        "Gateway",
+                        "192.168.1.1",
+                        "AuxiliaryAddresses",
+                        Map.of("mine", "192.168.1.254"))))
                 .containsOnlyKeys("mine");
     }
 }

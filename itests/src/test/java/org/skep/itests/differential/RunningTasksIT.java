@@ -37,7 +37,11 @@ class RunningTasksIT {
 
     @Test
     void tasksGetTheSettingsOfTheirHost() {
-        compare(Stream.of(HostSetting.values()).filter(setting -> setting != HostSetting.USERNS_REMAP).toList(), 0);
+        compare(
+                Stream.of(HostSetting.values())
+                        .filter(setting -> setting != HostSetting.USERNS_REMAP)
+                        .toList(),
+                0);
     }
 
     @LongTest

@@ -83,7 +83,9 @@ final class ScriptRunner {
 
     /** Returns the IDs of the tasks that run or will run. */
     List<String> desiredTasks(String service) {
-        return execute("service ps --format '{{.ID}} {{.DesiredState}}' " + service).expectSuccess().lines()
+        return execute("service ps --format '{{.ID}} {{.DesiredState}}' " + service)
+                .expectSuccess()
+                .lines()
                 .filter(line -> line.matches(".* (Ready|Running)"))
                 .map(line -> line.split(" ")[0])
                 .toList();

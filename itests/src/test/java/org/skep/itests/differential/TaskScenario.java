@@ -1,11 +1,11 @@
 package org.skep.itests.differential;
 
-import java.util.Collections;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.skep.itests.hosts.VirtualHost;
@@ -61,18 +61,19 @@ record TaskScenario(ScriptRunner script, VirtualHost host, VirtualHost peer, Lis
         script.awaitReplicas("peer", "1/1");
         script.awaitReplicas("public", "1/1");
         names.forEach(name -> script.awaitReplicas(name, "1/1"));
-        eventually(
-                "the peer is reachable",
-                () -> exec("public", "timeout 2 wget -qO- http://$(ping -c 1 peer | sed -n 's/.*(\\(.*\\)):.*/\\1/p')/")
-                        .contains("web v1"));
+        eventually("the peer is reachable", () -> exec(
+                        "public", "timeout 2 wget -qO- http://$(ping -c 1 peer | sed -n 's/.*(\\(.*\\)):.*/\\1/p')/")
+                .contains("web v1"));
         names.parallelStream().forEach(this::recordTask);
 
         HostSetting.applyFirewallRule(settings, host);
-        int status = peer.run("curl", "-s", "-m", "2", "http://" + host.address() + ":8080/").status();
+        int status = peer.run("curl", "-s", "-m", "2", "http://" + host.address() + ":8080/")
+                .status();
         script.transcript().add("host port", List.of(status == 0 ? "open" : "closed"));
         HostSetting.runScript(host, "reset", settings);
 
-        recordOutcomes("docker stop", names, () -> names.parallelStream().forEach(name -> host.engine().docker("stop", container(name)).expectSuccess()));
+        recordOutcomes("docker stop", names, () -> names.parallelStream()
+                .forEach(name -> host.engine().docker("stop", container(name)).expectSuccess()));
         names.forEach(name -> script.run("service update --detach --force " + name));
         names.forEach(name -> script.awaitUpdate(name, "completed"));
         names.forEach(name -> script.awaitReplicas(name, "1/1"));
@@ -129,7 +130,9 @@ record TaskScenario(ScriptRunner script, VirtualHost host, VirtualHost peer, Lis
             List<String> ended = before.get(names.indexOf(name));
             eventually(name + " has ended", () -> Collections.disjoint(script.desiredTasks(name), ended));
             script.transcript()
-                    .add(name + " after " + event, List.of(script.desiredTasks(name).isEmpty() ? "ended" : "replaced"));
+                    .add(
+                            name + " after " + event,
+                            List.of(script.desiredTasks(name).isEmpty() ? "ended" : "replaced"));
         }
     }
 

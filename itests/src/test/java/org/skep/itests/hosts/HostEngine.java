@@ -1,6 +1,5 @@
 package org.skep.itests.hosts;
 
-import java.util.stream.Collectors;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.itests.Distribution;
 import org.skep.itests.ProcessRunner;
@@ -51,8 +51,8 @@ public final class HostEngine {
 
     /** Restarts the engine with these members in its {@code daemon.json}, and loads the test images again. */
     public void reconfigure(List<String> members) {
-        configurationJson = Stream.concat(Stream.of(CLASSIC_STORE), members.stream())
-                .collect(Collectors.joining(", ", "{", "}"));
+        configurationJson =
+                Stream.concat(Stream.of(CLASSIC_STORE), members.stream()).collect(Collectors.joining(", ", "{", "}"));
         restart();
         loadImages(List.of(host));
     }

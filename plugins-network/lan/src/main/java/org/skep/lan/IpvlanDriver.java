@@ -7,7 +7,9 @@ import org.skep.api.network.EngineNetworks;
 import org.skep.api.network.NetworkDriver;
 
 /** The ipvlan driver: the tasks share the MAC address of the parent interface. */
-@Component(service = NetworkDriver.class, property = {"skep.driver=ipvlan", NetworkDriver.ISOLATED + "=false"})
+@Component(
+        service = NetworkDriver.class,
+        property = {"skep.driver=ipvlan", NetworkDriver.ISOLATED + "=false"})
 public final class IpvlanDriver extends LanDriver {
 
     @Activate

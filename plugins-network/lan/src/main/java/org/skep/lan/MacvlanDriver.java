@@ -7,7 +7,9 @@ import org.skep.api.network.EngineNetworks;
 import org.skep.api.network.NetworkDriver;
 
 /** The macvlan driver: each task has its own MAC address. */
-@Component(service = NetworkDriver.class, property = {"skep.driver=macvlan", NetworkDriver.ISOLATED + "=false"})
+@Component(
+        service = NetworkDriver.class,
+        property = {"skep.driver=macvlan", NetworkDriver.ISOLATED + "=false"})
 public final class MacvlanDriver extends LanDriver {
 
     @Activate

@@ -207,7 +207,8 @@ public final class DataPlane {
 
     /** Updates the rules of the networks that are set up, without a call to the engine. */
     void updateRules(NetworkMap map) throws InterruptedException {
-        if (!overlays.isEmpty() && appliedMap.filter(applied -> !applied.equals(map)).isPresent()) {
+        if (!overlays.isEmpty()
+                && appliedMap.filter(applied -> !applied.equals(map)).isPresent()) {
             applyToKernel(map);
         }
     }
@@ -415,7 +416,9 @@ public final class DataPlane {
     }
 
     private void setUp(NetworkDescription network, OverlayNetwork overlay) throws InterruptedException {
-        if (overlay.equals(overlays.get(overlay.networkId())) && !unverified.contains(overlay.networkId()) && links.areUp(overlay)) {
+        if (overlay.equals(overlays.get(overlay.networkId()))
+                && !unverified.contains(overlay.networkId())
+                && links.areUp(overlay)) {
             return;
         }
         ipv6.requireSupport(overlay);

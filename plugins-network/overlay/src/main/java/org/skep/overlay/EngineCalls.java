@@ -33,14 +33,15 @@ final class EngineCalls {
 
     /** Wraps all methods of an interface to the engine. */
     <T> T wrap(Class<T> type, T target) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-            Callable<Object> request = () -> method.invoke(target, arguments);
-            try {
-                return thread.isCurrent() ? await(request) : request.call();
-            } catch (InvocationTargetException e) {
-                throw e.getCause();
-            }
-        }));
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    Callable<Object> request = () -> method.invoke(target, arguments);
+                    try {
+                        return thread.isCurrent() ? await(request) : request.call();
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                }));
     }
 
     private Object await(Callable<Object> request) throws Throwable {

@@ -57,7 +57,8 @@ import org.slf4j.LoggerFactory;
 @Component(
         service = {NetworkDriver.class, Departure.class},
         property = {
-            "skep.driver=overlay", NetworkDriver.ISOLATED + "=true",
+            "skep.driver=overlay",
+            NetworkDriver.ISOLATED + "=true",
             "service.ranking:Integer=1000",
             NetworkDriver.SOURCE_ADDRESS + "=" + PolicyRouting.SOURCE
         },

@@ -1,12 +1,11 @@
 package org.skep.migration;
 
-import org.skep.api.util.ChildProcess;
-import java.util.concurrent.TimeoutException;
-import java.io.IOException;
-import java.util.List;
 import com.google.protobuf.ByteString;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeoutException;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -16,6 +15,7 @@ import org.skep.agent.request.VolumeDirectories;
 import org.skep.api.SkepException;
 import org.skep.api.node.EngineAddress;
 import org.skep.api.node.NodeConfig;
+import org.skep.api.util.ChildProcess;
 import org.skep.http.client.EngineCall;
 import org.skep.protocol.reach.EngineQuery;
 import org.skep.protocol.reach.EngineReport;
@@ -55,7 +55,10 @@ public final class EngineQueryHandler implements NodeRequestProvider {
     private EngineReport query(EngineQuery query) throws InterruptedException {
         try {
             return switch (query.getKind()) {
-                case INFO -> send("GET", "/info").toBuilder().addAllUserRules(userRules()).build();
+                case INFO ->
+                    send("GET", "/info").toBuilder()
+                            .addAllUserRules(userRules())
+                            .build();
                 case CONTAINERS -> send("GET", "/containers/json");
                 case ALL_CONTAINERS -> send("GET", "/containers/json?all=1");
                 case NETWORKS -> send("GET", "/networks");
@@ -70,10 +73,13 @@ public final class EngineQueryHandler implements NodeRequestProvider {
     }
 
     private static List<String> userRules() throws InterruptedException {
-        ProcessBuilder iptables = new ProcessBuilder("sh", "-c", "PATH=$PATH:/usr/sbin:/sbin exec iptables -w -S DOCKER-USER");
+        ProcessBuilder iptables =
+                new ProcessBuilder("sh", "-c", "PATH=$PATH:/usr/sbin:/sbin exec iptables -w -S DOCKER-USER");
         try {
             ChildProcess.Result result = ChildProcess.run(iptables, new byte[0], TIMEOUT);
-            return result.status() == 0 ? result.output().lines().limit(MAX_RULES).toList() : List.of();
+            return result.status() == 0
+                    ? result.output().lines().limit(MAX_RULES).toList()
+                    : List.of();
         } catch (IOException | TimeoutException e) {
             return List.of();
         }

@@ -9,12 +9,13 @@ import org.skep.docker.json.JsonValue;
 /** Reports the settings of one host that have another effect on Skep's tasks than on those of swarm mode. */
 record HostDifferences(SwarmModeState source, SwarmModeNode node, Findings findings) {
     /** Matches a rule that depends on the destination, or jumps to a chain whose rules may. */
-    private static final Pattern BY_DESTINATION =
-            Pattern.compile(" (--dports?|-d|-o|--dst-range|--match-set) | -[jg] (?!(ACCEPT|DROP|REJECT|RETURN|LOG|SKEP)( |$))");
+    private static final Pattern BY_DESTINATION = Pattern.compile(
+            " (--dports?|-d|-o|--dst-range|--match-set) | -[jg] (?!(ACCEPT|DROP|REJECT|RETURN|LOG|SKEP)( |$))");
 
     /** @param rules the listing of the chain DOCKER-USER; empty if unknown */
     void checkFirewall(List<String> rules) {
-        if (source.migratedServices().stream().allMatch(service -> list(service.spec(), "EndpointSpec.Ports").isEmpty())) {
+        if (source.migratedServices().stream()
+                .allMatch(service -> list(service.spec(), "EndpointSpec.Ports").isEmpty())) {
             return;
         }
         String effect = "; with Skep, such rules see a task's address and target port, so a closed port can open;"
@@ -25,17 +26,23 @@ record HostDifferences(SwarmModeState source, SwarmModeNode node, Findings findi
         rules.stream()
                 .filter(BY_DESTINATION.asPredicate())
                 .findFirst()
-                .ifPresent(rule -> findings.warn("node " + node.hostname() + " has the firewall rule \"" + rule + "\"" + effect));
+                .ifPresent(rule ->
+                        findings.warn("node " + node.hostname() + " has the firewall rule \"" + rule + "\"" + effect));
     }
 
     void checkSelinux(JsonValue info) {
-        if (list(info, "SecurityOptions").stream().noneMatch(option -> option.text().contains("name=selinux"))) {
+        if (list(info, "SecurityOptions").stream()
+                .noneMatch(option -> option.text().contains("name=selinux"))) {
             return;
         }
         source.migratedServices().stream()
-                .filter(service -> !list(service.spec(), "TaskTemplate.ContainerSpec.Secrets").isEmpty()
-                        || !list(service.spec(), "TaskTemplate.ContainerSpec.Configs").isEmpty())
-                .forEach(service -> findings.warn("node " + node.hostname() + " uses SELinux, so service " + service.name()
-                        + " cannot read its secrets and configs there without the security option label=disable"));
+                .filter(service -> !list(service.spec(), "TaskTemplate.ContainerSpec.Secrets")
+                                .isEmpty()
+                        || !list(service.spec(), "TaskTemplate.ContainerSpec.Configs")
+                                .isEmpty())
+                .forEach(
+                        service -> findings.warn(
+                                "node " + node.hostname() + " uses SELinux, so service " + service.name()
+                                        + " cannot read its secrets and configs there without the security option label=disable"));
     }
 }

@@ -154,7 +154,8 @@ final class FakeMigrations {
         interrupter.requireAlive();
         return nodeIds.stream()
                 .map(id -> EngineReport.newBuilder()
-                        .setNodeId(id).addUserRules("-N DOCKER-USER")
+                        .setNodeId(id)
+                        .addUserRules("-N DOCKER-USER")
                         .setJson(ByteString.copyFromUtf8(Json.compact(respond(kind, id.substring(PREFIX.length())))))
                         .build())
                 .toList();

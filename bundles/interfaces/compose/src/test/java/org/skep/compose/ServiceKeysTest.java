@@ -549,8 +549,10 @@ class ServiceKeysTest {
                   old: {image: a, container_name: web}
                 """);
 
-        assertThat(project.service("web").spec().getTask().getNetworks(0).getAliasesList()).containsExactly("front", "web");
-        assertThat(project.service("old").spec().getTask().getNetworks(0).getAliasesList()).containsExactly("old");
+        assertThat(project.service("web").spec().getTask().getNetworks(0).getAliasesList())
+                .containsExactly("front", "web");
+        assertThat(project.service("old").spec().getTask().getNetworks(0).getAliasesList())
+                .containsExactly("old");
     }
 
     @Test
@@ -559,7 +561,10 @@ class ServiceKeysTest {
                 services:
                   web: {image: a, pull_policy: never}
                   db: {image: a, pull_policy: always}
-                """).problems()).singleElement().asString().contains("web", "--resolve-image");
+                """).problems())
+                .singleElement()
+                .asString()
+                .contains("web", "--resolve-image");
     }
 
     @Test

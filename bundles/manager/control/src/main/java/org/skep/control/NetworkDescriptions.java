@@ -36,8 +36,7 @@ public final class NetworkDescriptions {
 
     /** A network with a configuration on each host is a LAN. A task sends its replies to a LAN directly, so they bypass the address translation of a published port. */
     public static Optional<String> portWarning(NetworkSpec network, ServiceSpec service) {
-        return network.hasNetwork()
-                        && service.getEndpoint().getPortsCount() > 0
+        return network.hasNetwork() && service.getEndpoint().getPortsCount() > 0
                 ? Optional.of("clients on network " + network.getAnnotations().getName()
                         + " cannot use the published ports of service "
                         + service.getAnnotations().getName() + "; they must use the addresses of its tasks")

@@ -66,7 +66,8 @@ public record PasswordList(List<SecretValue> credentials, Map<String, SecretValu
                 if (!line.isHashed()) {
                     credentials.addAll(line.credentials(htpasswd));
                     if (mayBeDes && line.user().getBytes(StandardCharsets.UTF_8).length <= MAX_HASHED_USER_BYTES) {
-                        hashes.putIfAbsent(line.user(), new SecretValue(line.password().split(":", 2)[0]));
+                        hashes.putIfAbsent(
+                                line.user(), new SecretValue(line.password().split(":", 2)[0]));
                     }
                 } else if (hashes.putIfAbsent(line.user(), line.hash()) != null) {
                     throw line.invalid("repeats a user; remove one of the lines");

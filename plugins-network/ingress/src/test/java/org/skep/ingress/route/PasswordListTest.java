@@ -1,12 +1,12 @@
 package org.skep.ingress.route;
 
-import org.apache.commons.codec.digest.Crypt;
-import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import org.apache.commons.codec.digest.Crypt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,8 +50,10 @@ class PasswordListTest {
         PasswordList list = PasswordList.parse(new SecretValue("ann:" + hash));
 
         assertThat(list.hashes()).containsOnlyKeys("ann");
-        assertThat(HashFormat.matches(hash, "hunter2".getBytes(StandardCharsets.UTF_8))).isTrue();
-        assertThat(HashFormat.matches(hash, "hunter3".getBytes(StandardCharsets.UTF_8))).isFalse();
+        assertThat(HashFormat.matches(hash, "hunter2".getBytes(StandardCharsets.UTF_8)))
+                .isTrue();
+        assertThat(HashFormat.matches(hash, "hunter3".getBytes(StandardCharsets.UTF_8)))
+                .isFalse();
     }
 
     @Test

@@ -1,11 +1,11 @@
 package org.skep.network.dns;
 
-import java.util.function.Supplier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +22,9 @@ record HostNameServers(Path resolvConf, Supplier<List<String>> ofEngine) {
 
     List<String> read() {
         List<String> servers = ofEngine.get();
- if (!servers.isEmpty()) { return servers; }
+        if (!servers.isEmpty()) {
+            return servers;
+        }
         try {
             // Read the file as ISO 8859-1, which accepts all bytes, because comments may be in any encoding.
             servers = Files.readString(resolvConf, StandardCharsets.ISO_8859_1)

@@ -1,15 +1,12 @@
 package org.skep.network.dns;
 
-import org.osgi.service.component.annotations.ReferencePolicy;
-import org.osgi.service.component.annotations.ReferenceCardinality;
-import org.skep.api.runtime.EngineSettings;
-import java.util.List;
-import java.util.Optional;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -17,10 +14,13 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
 import org.skep.api.network.NameServer;
 import org.skep.api.network.SwarmNetworks;
+import org.skep.api.runtime.EngineSettings;
 import org.skep.api.util.Threads;
 
 /**
@@ -54,7 +54,9 @@ public final class SwarmNameServer implements NameServer {
         this.port = port;
         this.forwarder = new DnsForwarder(port, listenersByAddress::containsKey);
         this.networks = networks;
-        this.hostNameServers = new HostNameServers(resolvConf, () -> Optional.ofNullable(engine).map(settings -> settings.values("dns")).orElse(List.of()));
+        this.hostNameServers = new HostNameServers(resolvConf, () -> Optional.ofNullable(engine)
+                .map(settings -> settings.values("dns"))
+                .orElse(List.of()));
         this.waiter = new NetworkMapWaiter(networks);
     }
 

@@ -57,7 +57,8 @@ public final class FirewallCheck implements HostCheck {
                         "Tasks cannot reach addresses outside the swarm, and host ports are closed.",
                         "Restart the engine. Remove \"flush ruleset\" from /etc/nftables.conf to prevent this."));
             }
-            OperatorRules rules = new OperatorRules(host.run("", "iptables", "-w", "-S").lines().toList());
+            OperatorRules rules = new OperatorRules(
+                    host.run("", "iptables", "-w", "-S").lines().toList());
             networks.ifPresent(swarm -> findings.addAll(check(rules, swarm.now())));
         } catch (SkepException e) {
             // The check "overlay" reports missing programs and privileges.
@@ -77,7 +78,9 @@ public final class FirewallCheck implements HostCheck {
         String chains = host.run("", "nft", "list", "chains", "ip");
         return chains.contains("table ip docker-bridges {")
                 || (host.run("", "iptables", "--version").contains("nf_tables")
-                        ? host.read(Path.of("/proc/net/ip_tables_names")).orElse("").contains("nat")
+                        ? host.read(Path.of("/proc/net/ip_tables_names"))
+                                .orElse("")
+                                .contains("nat")
                         : chains.contains("chain DOCKER {"));
     }
 
@@ -86,7 +89,8 @@ public final class FirewallCheck implements HostCheck {
         map.networks().values().stream()
                 .flatMap(network -> OverlayNetwork.of(network).stream())
                 .filter(overlay -> !overlay.ingress())
-                .flatMap(overlay -> rules.findDrop(overlay.bridge(), overlay.address().network()).stream())
+                .flatMap(overlay ->
+                        rules.findDrop(overlay.bridge(), overlay.address().network()).stream())
                 .distinct()
                 .forEach(rule -> findings.add(Finding.warning(
                         "the firewall rule \"" + rule + "\" also applies to overlay networks",
@@ -94,10 +98,12 @@ public final class FirewallCheck implements HostCheck {
                         "Limit the rule to the external interface, for example with \"-i eth0\".")));
         map.services().values().stream()
                 .flatMap(service -> service.ports().stream())
-                .filter(port -> port.published() != port.target() && rules.findDestinationPort(port.target()).isEmpty())
+                .filter(port -> port.published() != port.target()
+                        && rules.findDestinationPort(port.target()).isEmpty())
                 .forEach(port -> rules.findDestinationPort(port.published())
                         .ifPresent(rule -> findings.add(Finding.warning(
-                                "the firewall rule \"" + rule + "\" does not apply to the published port " + port.published(),
+                                "the firewall rule \"" + rule + "\" does not apply to the published port "
+                                        + port.published(),
                                 "The rule sees the target port, so the published port may be open to all clients.",
                                 "Match the port with \"-m conntrack --ctorigdstport " + port.published() + "\"."))));
         return findings;

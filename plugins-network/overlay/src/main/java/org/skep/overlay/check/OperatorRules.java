@@ -41,14 +41,16 @@ record OperatorRules(List<String> listing) {
     private Optional<String> findDrop(String chain, String bridge, Cidr subnet) {
         for (String rule : rules(chain)) {
             Match match = options(rule)
-                    .map(option -> option.negated() ? match(option, bridge, subnet).negate() : match(option, bridge, subnet))
+                    .map(option ->
+                            option.negated() ? match(option, bridge, subnet).negate() : match(option, bridge, subnet))
                     .min(Match::compareTo)
                     .orElse(Match.ALL);
             String target = target(rule);
             if (match == Match.ALL && target.matches("ACCEPT|RETURN|SKEP")) {
                 return Optional.empty();
             }
-            Optional<String> drop = target.matches("DROP|REJECT") ? Optional.of(rule) : findDrop(target, bridge, subnet);
+            Optional<String> drop =
+                    target.matches("DROP|REJECT") ? Optional.of(rule) : findDrop(target, bridge, subnet);
             if (match != Match.NONE && drop.isPresent()) {
                 return drop;
             }
@@ -92,14 +94,22 @@ record OperatorRules(List<String> listing) {
     }
 
     private List<String> rules(String chain) {
-        return listing.stream().filter(rule -> rule.startsWith("-A " + chain + " ")).toList();
+        return listing.stream()
+                .filter(rule -> rule.startsWith("-A " + chain + " "))
+                .toList();
     }
 
     private static String target(String rule) {
-        return options(rule).filter(option -> option.name().matches("-[jg]")).map(Option::value).findFirst().orElse("");
+        return options(rule)
+                .filter(option -> option.name().matches("-[jg]"))
+                .map(Option::value)
+                .findFirst()
+                .orElse("");
     }
 
     private static Stream<Option> options(String rule) {
-        return OPTION.matcher(rule).results().map(found -> new Option(found.group(1) != null, found.group(2), found.group(3)));
+        return OPTION.matcher(rule)
+                .results()
+                .map(found -> new Option(found.group(1) != null, found.group(2), found.group(3)));
     }
 }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.skep.overlay.config.DataPlaneConfig;
 import org.skep.overlay.config.OverlayNetwork;
 import org.skep.overlay.host.HostSystem;

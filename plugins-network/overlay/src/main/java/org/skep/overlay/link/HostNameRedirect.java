@@ -38,9 +38,18 @@ record HostNameRedirect(HostSystem host, TaskDescription task) {
         if (ports.matches("[0-9,]+") && ingress.isPresent() && own.isPresent()) {
             try {
                 String nft = host.findProgram("nft").map(Object::toString).orElse("nft");
-                host.run(RULES.formatted(ingress.get(), ports, own.get()), "nsenter", "--net=" + namespace, nft, "-f", "-");
+                host.run(
+                        RULES.formatted(ingress.get(), ports, own.get()),
+                        "nsenter",
+                        "--net=" + namespace,
+                        nft,
+                        "-f",
+                        "-");
             } catch (SkepException e) {
-                LOG.warn("Task {} must listen on all addresses to be reachable through its published ports: {}", task.name(), e.getMessage());
+                LOG.warn(
+                        "Task {} must listen on all addresses to be reachable through its published ports: {}",
+                        task.name(),
+                        e.getMessage());
             }
         }
     }

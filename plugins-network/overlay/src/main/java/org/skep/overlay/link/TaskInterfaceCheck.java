@@ -1,6 +1,5 @@
 package org.skep.overlay.link;
 
-import org.skep.api.runtime.TaskDescription;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,6 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.api.network.Cidr;
+import org.skep.api.runtime.TaskDescription;
 import org.skep.overlay.config.MacAddresses;
 import org.skep.overlay.config.OverlayNetwork;
 import org.skep.overlay.host.HostSystem;
@@ -66,7 +66,8 @@ public final class TaskInterfaceCheck {
         }
     }
 
-    private void repair(String container, Optional<Sandbox> sandbox, Collection<OverlayNetwork> overlays) throws InterruptedException {
+    private void repair(String container, Optional<Sandbox> sandbox, Collection<OverlayNetwork> overlays)
+            throws InterruptedException {
         List<Fault> faults = fatalFaults(sandbox, overlays);
         if (faults.isEmpty()) {
             return;

@@ -44,7 +44,8 @@ class FirewallCheckTest {
     void reportsRulesWithUnintendedEffect(String rules, String problem) throws InterruptedException {
         swarm.web();
         machine.setOutput(NAT_LISTING, "-A PREROUTING -j DOCKER");
-        machine.filter.addAll(List.of(rules.replaceAll("\\bU\\b", "-A DOCKER-USER").split(";")));
+        machine.filter.addAll(
+                List.of(rules.replaceAll("\\bU\\b", "-A DOCKER-USER").split(";")));
 
         assertThat(problems(new Settings(true, "true")))
                 .hasSize(problem.isEmpty() ? 0 : 1)
@@ -53,12 +54,16 @@ class FirewallCheckTest {
 
     @Test
     void reportsMissingRulesOnlyOfAnEngineThatWritesRules() throws InterruptedException {
-        assertThat(problems(new Settings(true, "true"))).singleElement().asString().contains("has removed");
+        assertThat(problems(new Settings(true, "true")))
+                .singleElement()
+                .asString()
+                .contains("has removed");
         assertThat(problems(new Settings(true, "false"))).isEmpty();
         assertThat(problems(new Settings(false, "true"))).isEmpty();
     }
 
     private List<String> problems(Settings settings) throws InterruptedException {
-        return new FirewallCheck(machine, settings, Optional.of(swarm.networks)).run().stream().map(Finding::problem).toList();
+        return new FirewallCheck(machine, settings, Optional.of(swarm.networks))
+                .run().stream().map(Finding::problem).toList();
     }
 }

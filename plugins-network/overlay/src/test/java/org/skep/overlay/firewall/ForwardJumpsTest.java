@@ -28,7 +28,8 @@ class ForwardJumpsTest {
 
     @Test
     void deletesBothJumps() {
-        assertThat(jumps("-N U;-A F -j U;-A F -j SKEP;-A U -j SKEP;-A U -j RETURN").deletions())
+        assertThat(jumps("-N U;-A F -j U;-A F -j SKEP;-A U -j SKEP;-A U -j RETURN")
+                        .deletions())
                 .containsExactly("-D FORWARD -j SKEP", "-D DOCKER-USER -j SKEP");
     }
 

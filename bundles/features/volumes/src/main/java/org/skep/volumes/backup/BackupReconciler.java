@@ -1,6 +1,5 @@
 package org.skep.volumes.backup;
 
-import java.util.function.Predicate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.osgi.service.component.ComponentConstants;
 import org.osgi.service.component.annotations.Activate;
@@ -136,11 +136,7 @@ public final class BackupReconciler implements Reconciler {
                                 ? BackupRuns.change(
                                         volume, run.getId(), queued -> queued.setState(VolumeBackupRun.State.QUEUED)
                                                 .clearStep())
-                                : BackupRuns.fail(
-                                        volume,
-                                        run.getId(),
-                                        interrupted(run, cause),
-                                        loop.now())))
+                                : BackupRuns.fail(volume, run.getId(), interrupted(run, cause), loop.now())))
                 .orElse(volume);
     }
 
@@ -215,14 +211,14 @@ public final class BackupReconciler implements Reconciler {
 
     /** Also removes the run's lock, so that stopped tasks start without waiting for the lock to expire. */
     private Volume failAbandonedRun(Volume volume, Instant now) {
-        Optional<VolumeBackupRun> abandoned = BackupRuns.active(volume)
-                .filter(this::isAbandoned);
+        Optional<VolumeBackupRun> abandoned = BackupRuns.active(volume).filter(this::isAbandoned);
         if (abandoned.isEmpty()) {
             return volume;
         }
         VolumeBackupRun run = abandoned.get();
         return withoutLock(
-                run, BackupRuns.fail(volume, run.getId(), interrupted(run, "the leader could not store its progress"), now));
+                run,
+                BackupRuns.fail(volume, run.getId(), interrupted(run, "the leader could not store its progress"), now));
     }
 
     private boolean isAbandoned(VolumeBackupRun run) {

@@ -345,7 +345,10 @@ final class ComposeServiceDraft {
         setSwap(where);
         setNetworks(where, activeServices);
         if (project.dialect() == Dialect.STACK && !Set.of("", "always").contains(pullPolicy)) {
-            entry.findPath("pull_policy").orElse(where).warn("this key has no effect in a stack, which uses the newest image of a tag: see --resolve-image and --build");
+            entry.findPath("pull_policy")
+                    .orElse(where)
+                    .warn(
+                            "this key has no effect in a stack, which uses the newest image of a tag: see --resolve-image and --build");
         }
         return Optional.of(
                 new Service(spec.build(), !image.isEmpty(), build, dependsOn, profiles, containerName, pullPolicy));
@@ -459,7 +462,9 @@ final class ComposeServiceDraft {
                     DEFAULT_NETWORK, new NetworkKeys.Attachment(NetworkAttachmentConfig.getDefaultInstance(), where));
         }
         // With "compose", the alias is added when the service is bound to its node.
-        List<String> containerAlias = project.dialect() == Dialect.STACK && containerName.matches("[a-zA-Z0-9][\\w.-]{0,62}") && !activeServices.contains(containerName)
+        List<String> containerAlias = project.dialect() == Dialect.STACK
+                        && containerName.matches("[a-zA-Z0-9][\\w.-]{0,62}")
+                        && !activeServices.contains(containerName)
                 ? List.of(containerName)
                 : List.of();
         List<NetworkAttachmentConfig> attachments = new ArrayList<>();

@@ -1,9 +1,8 @@
 package org.skep.control.server;
 
-import java.util.concurrent.ConcurrentHashMap;
-import org.skep.protocol.Network.Isolation;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -16,6 +15,7 @@ import org.skep.api.util.DriverTable;
 import org.skep.api.volume.VolumeDriver;
 import org.skep.control.support.ErrorValues;
 import org.skep.protocol.Driver;
+import org.skep.protocol.Network.Isolation;
 import org.skep.protocol.VolumeLocations;
 
 /** Tracks the volume and network drivers of this node by name. */
@@ -40,11 +40,13 @@ public final class ManagerDriverRegistry {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void bindNetwork(NetworkDriver driver, Map<String, Object> properties) {
-        isolation.put(driver, switch (String.valueOf(properties.get(NetworkDriver.ISOLATED))) {
-            case "true" -> Isolation.ISOLATED;
-            case "false" -> Isolation.HOST_ACCESS;
-            default -> Isolation.UNDECLARED;
-        });
+        isolation.put(
+                driver,
+                switch (String.valueOf(properties.get(NetworkDriver.ISOLATED))) {
+                    case "true" -> Isolation.ISOLATED;
+                    case "false" -> Isolation.HOST_ACCESS;
+                    default -> Isolation.UNDECLARED;
+                });
         networkDrivers.add(driver, properties);
     }
 

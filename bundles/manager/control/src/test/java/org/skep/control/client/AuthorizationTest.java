@@ -1,8 +1,5 @@
 package org.skep.control.client;
 
-import org.skep.control.server.network.FakeOverlayDriver;
-import org.skep.protocol.NetworkSpec;
-import java.util.HashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -12,6 +9,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -32,9 +30,11 @@ import org.skep.control.Stacks;
 import org.skep.control.TaskAccess;
 import org.skep.control.access.UserRules;
 import org.skep.control.server.authz.CallAuthorization;
+import org.skep.control.server.network.FakeOverlayDriver;
 import org.skep.protocol.Driver;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Mount;
+import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.PortConfig;
@@ -463,7 +463,8 @@ class AuthorizationTest extends AuthorizationTestBase {
 
     @ParameterizedTest
     @CsvSource({"true, ''", "false, FORBIDDEN", "'', FORBIDDEN"})
-    void restrictedOperatorCreatesOnlyNetworksWhoseDriverDeclaresIsolation(String isolates, String outcome) throws InterruptedException {
+    void restrictedOperatorCreatesOnlyNetworksWhoseDriverDeclaresIsolation(String isolates, String outcome)
+            throws InterruptedException {
         Map<String, Object> properties = new HashMap<>(Map.of("skep.driver", "plugin"));
         if (!isolates.isEmpty()) {
             properties.put("skep.network.isolated", isolates);
@@ -471,8 +472,12 @@ class AuthorizationTest extends AuthorizationTestBase {
         managers.get("a").local.drivers().bindNetwork(new FakeOverlayDriver(), properties);
         restrict(true);
 
-        assertThat(outcome(Role.OPERATOR, control -> control.leader().call(leader -> leader.createNetwork(NetworkSpec.newBuilder()
-                .setAnnotations(named("net")).setDriverConfig(Driver.newBuilder().setName("plugin")).build())))).isEqualTo(outcome);
+        assertThat(outcome(Role.OPERATOR, control -> control.leader()
+                        .call(leader -> leader.createNetwork(NetworkSpec.newBuilder()
+                                .setAnnotations(named("net"))
+                                .setDriverConfig(Driver.newBuilder().setName("plugin"))
+                                .build()))))
+                .isEqualTo(outcome);
     }
 
     @Test

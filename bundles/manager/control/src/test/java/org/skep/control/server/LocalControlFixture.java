@@ -1,10 +1,10 @@
 package org.skep.control.server;
 
-import org.skep.api.network.NetworkDriver;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.skep.api.network.NetworkDriver;
 import org.skep.api.node.SwarmMembership;
 import org.skep.control.server.cluster.BackupOperations;
 import org.skep.control.server.cluster.ClusterOperations;
@@ -60,7 +60,8 @@ public final class LocalControlFixture {
         access.bindStore(store);
         access.bindConsensus(consensus);
         drivers.bindVolume(new ValidatingVolumeDriver(), Map.of("skep.driver", "local"));
-        drivers.bindNetwork(new ValidatingNetworkDriver(), Map.of("skep.driver", "bridge", NetworkDriver.ISOLATED, "true"));
+        drivers.bindNetwork(
+                new ValidatingNetworkDriver(), Map.of("skep.driver", "bridge", NetworkDriver.ISOLATED, "true"));
         changes.bindStore(store);
         PlacementStrategyRegistry strategies = new PlacementStrategyRegistry();
         NetworkOperations networks = new NetworkOperations(access, drivers);

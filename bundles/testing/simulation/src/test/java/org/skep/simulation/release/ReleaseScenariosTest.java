@@ -1,6 +1,5 @@
 package org.skep.simulation.release;
 
-import org.skep.simulation.host.SimulatedOverlay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.control.server.ManagerFixture.assertRefused;
 import static org.skep.simulation.release.Shop.ADMIN;
@@ -60,6 +59,7 @@ import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.releases.StackPromote;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeSession;
+import org.skep.simulation.host.SimulatedOverlay;
 import org.skep.store.Revisions;
 import org.skep.store.SpecsInUse;
 

@@ -1,6 +1,5 @@
 package org.skep.agent.task;
 
-import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.agent.network.NetworkMapper;
 import org.skep.agent.secret.SecretVariables;
 import org.skep.agent.secret.TaskSecretFiles;
@@ -275,7 +275,9 @@ final class TaskDescriptionMapper {
                                 .filter(port -> port.getPublishMode() == PortConfig.PublishMode.INGRESS)
                                 .map(PortConfig::getTargetPort),
                         TaskPorts.of(task).stream())
-                .distinct().map(String::valueOf).collect(Collectors.joining(","));
+                .distinct()
+                .map(String::valueOf)
+                .collect(Collectors.joining(","));
         if (!ingressPorts.isEmpty() && task.getNetworksCount() > 1) {
             labels.put(ContainerLabels.INGRESS_PORTS, ingressPorts);
         }

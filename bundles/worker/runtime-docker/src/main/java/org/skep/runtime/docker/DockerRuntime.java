@@ -1,8 +1,5 @@
 package org.skep.runtime.docker;
 
-import org.skep.runtime.docker.client.EngineSettingsReader;
-import java.util.stream.Collectors;
-import org.skep.runtime.docker.client.ManagedPlugins;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
@@ -22,6 +19,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -50,6 +48,8 @@ import org.skep.runtime.docker.client.EngineClient;
 import org.skep.runtime.docker.client.EngineErrors;
 import org.skep.runtime.docker.client.EngineGateway;
 import org.skep.runtime.docker.client.EngineInfo;
+import org.skep.runtime.docker.client.EngineSettingsReader;
+import org.skep.runtime.docker.client.ManagedPlugins;
 import org.skep.runtime.docker.container.ApiSocket;
 import org.skep.runtime.docker.container.ContainerEventMonitor;
 import org.skep.runtime.docker.container.DockerTaskController;
@@ -130,7 +130,8 @@ public final class DockerRuntime implements RuntimeDriver {
                 INFO_TIMEOUT,
                 REGISTRY_TIMEOUT,
                 ApiSocket.of(config),
-                Optional.of(config.stateDir().resolve("containers")).filter(any -> EngineAddress.of(config).isLocal()),
+                Optional.of(config.stateDir().resolve("containers"))
+                        .filter(any -> EngineAddress.of(config).isLocal()),
                 cleanup.pulledImages(),
                 ImageDirectory.of(config),
                 config.publishAddress());
@@ -174,7 +175,10 @@ public final class DockerRuntime implements RuntimeDriver {
         this.pulledImages = pulledImages;
         this.imageDirectory = imageDirectory;
         this.apiSocket = apiSocket;
-        resolverFiles = resolverDirectory.map(directory -> new ResolverFiles(Optional.of(Path.of("/")), new EngineSettingsReader(), directory, this::onHost)).orElse(ResolverFiles.UNCHANGED);
+        resolverFiles = resolverDirectory
+                .map(directory -> new ResolverFiles(
+                        Optional.of(Path.of("/")), new EngineSettingsReader(), directory, this::onHost))
+                .orElse(ResolverFiles.UNCHANGED);
         this.infoTimeout = infoTimeout;
         this.registryTimeout = registryTimeout;
         this.membership = membership.orElse(null);
@@ -378,7 +382,9 @@ public final class DockerRuntime implements RuntimeDriver {
                         Arrays.stream(container.getNames()).noneMatch(name -> isNamedAfterTask(taskIds, name)))
                 .filter(container -> !List.of(container.getNames()).contains("/" + logDefaults.probeName()))
                 .forEach(this::remove);
-        Set<String> creators = owned.stream().map(container -> container.getLabels().get(OwnerLabels.TASK)).collect(Collectors.toSet());
+        Set<String> creators = owned.stream()
+                .map(container -> container.getLabels().get(OwnerLabels.TASK))
+                .collect(Collectors.toSet());
         resolverFiles.delete(id -> !taskIds.contains(id) && !creators.contains(id));
     }
 

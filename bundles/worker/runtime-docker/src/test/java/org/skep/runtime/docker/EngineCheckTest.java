@@ -1,10 +1,10 @@
 package org.skep.runtime.docker;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.model.Info;
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 class EngineCheckTest {

@@ -201,9 +201,12 @@ public record NetworkEndpoints(
             }
             call.respond(201, Map.of("Id", network.getId(), "Warning", warning.toString()));
         } else {
-            // Of the engine's own networks, only a bridge is known to be isolated. A configuration selects an interface.
-            if (json.get("ConfigOnly").map(JsonValue::flag).orElse(false) || !List.of("", "bridge").contains(driver)) {
-                control.hostAccess().createHostNetwork(json.get("Name").map(JsonValue::text).orElse(""));
+            // Of the engine's own networks, only a bridge is known to be isolated. A configuration selects an
+            // interface.
+            if (json.get("ConfigOnly").map(JsonValue::flag).orElse(false)
+                    || !List.of("", "bridge").contains(driver)) {
+                control.hostAccess()
+                        .createHostNetwork(json.get("Name").map(JsonValue::text).orElse(""));
             }
             call.respond(
                     201,

@@ -1,6 +1,5 @@
 package org.skep.control.server.authz;
 
-import org.skep.protocol.NetworkIsolation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,7 +7,6 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.skep.api.command.StackScope;
-import org.skep.api.network.PredefinedNetworks;
 import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
 import org.skep.control.support.ErrorValues;
@@ -17,6 +15,7 @@ import org.skep.protocol.Driver;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
+import org.skep.protocol.NetworkIsolation;
 import org.skep.protocol.Node;
 import org.skep.protocol.PreStartStep;
 import org.skep.protocol.Privileges;

@@ -83,7 +83,9 @@ public final class NetworkOperations implements ControlMethods {
         }
         NetworkDriver driver = drivers.network(spec.getDriverConfig().getName());
         NetworkValidator.checkScope(spec, driver.spansSwarm());
-        Network network = newNetwork(spec, driver.spansSwarm()).toBuilder().setIsolation(drivers.isolation(driver)).build();
+        Network network = newNetwork(spec, driver.spansSwarm()).toBuilder()
+                .setIsolation(drivers.isolation(driver))
+                .build();
         driver.validate(NetworkDescriptions.of(network));
         return network;
     }

@@ -54,7 +54,8 @@ public final class EngineSettingsReader implements EngineSettings {
         if (startedAt != snapshot.startedAt()) {
             String pid = read("/run/docker.pid").replaceAll("\\D", "");
             List<String> arguments = List.of(read("/proc/" + pid + "/cmdline").split("\0"));
-            String file = flagValues(arguments, "config-file").stream().findFirst().orElse("/etc/docker/daemon.json");
+            String file =
+                    flagValues(arguments, "config-file").stream().findFirst().orElse("/etc/docker/daemon.json");
             snapshot = new Snapshot(startedAt, arguments, readJson(file));
         }
         return snapshot;
@@ -67,7 +68,8 @@ public final class EngineSettingsReader implements EngineSettings {
             if (arguments.get(i).startsWith("--" + name + "=")) {
                 values.add(arguments.get(i).split("=", 2)[1]);
             } else if (arguments.get(i).equals("--" + name)) {
-                boolean hasValue = i + 1 < arguments.size() && !arguments.get(i + 1).startsWith("-");
+                boolean hasValue =
+                        i + 1 < arguments.size() && !arguments.get(i + 1).startsWith("-");
                 values.add(hasValue ? arguments.get(i + 1) : "true");
             }
         }

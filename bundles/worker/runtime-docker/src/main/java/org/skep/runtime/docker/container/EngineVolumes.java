@@ -1,6 +1,5 @@
 package org.skep.runtime.docker.container;
 
-import org.skep.runtime.docker.client.ManagedPlugins;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -32,6 +31,7 @@ import org.skep.api.runtime.RuntimeVolume;
 import org.skep.api.runtime.RuntimeVolumes;
 import org.skep.runtime.docker.client.EngineErrors;
 import org.skep.runtime.docker.client.EngineGateway;
+import org.skep.runtime.docker.client.ManagedPlugins;
 
 /**
  * The volumes of this node's engine.
@@ -59,7 +59,9 @@ public record EngineVolumes(EngineGateway engine, Function<Callable<List<String>
         call("list the volume drivers", client -> engine.raw().get("/info", Map.of()))
                 .at("/Plugins/Volume")
                 .forEach(name -> names.add(name.asText()));
-        names.addAll(new ManagedPlugins(call("list the plug-ins", client -> engine.raw().get("/plugins", Map.of()))).names("volumedriver"));
+        names.addAll(new ManagedPlugins(
+                        call("list the plug-ins", client -> engine.raw().get("/plugins", Map.of())))
+                .names("volumedriver"));
         return List.copyOf(names);
     }
 

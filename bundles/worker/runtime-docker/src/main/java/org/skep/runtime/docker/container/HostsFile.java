@@ -33,7 +33,8 @@ record HostsFile(TaskDescription task, EngineSettings settings) {
     boolean isNeeded() {
         return task.networks().stream().anyMatch(NetworkConnection::wayOut)
                 && task.networks().size() > 1
-                && task.networks().stream().noneMatch(network -> network.addresses().isEmpty())
+                && task.networks().stream()
+                        .noneMatch(network -> network.addresses().isEmpty())
                 && !task.container().host().namespaces().contains(HostAccess.Namespace.UTS)
                 && extraHosts().allMatch(host -> address(host).isPresent());
     }
@@ -69,7 +70,8 @@ record HostsFile(TaskDescription task, EngineSettings settings) {
 
     private Optional<String> bridgeAddress() {
         try {
-            return Stream.ofNullable(NetworkInterface.getByName(settings.values("bridge").stream().findFirst().orElse("docker0")))
+            return Stream.ofNullable(NetworkInterface.getByName(
+                            settings.values("bridge").stream().findFirst().orElse("docker0")))
                     .flatMap(NetworkInterface::inetAddresses)
                     .filter(Inet4Address.class::isInstance)
                     .map(InetAddress::getHostAddress)

@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
+import org.skep.api.file.IoReasons;
 import org.skep.api.runtime.ContainerConfig;
 import org.skep.api.runtime.EngineSettings;
 import org.skep.api.runtime.FileOwner;
@@ -20,7 +21,6 @@ import org.skep.api.runtime.NameResolution;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskFile;
 import org.skep.api.runtime.TaskMount;
-import org.skep.api.file.IoReasons;
 import org.skep.runtime.docker.client.EngineSettingsReader;
 
 /**
@@ -30,7 +30,8 @@ import org.skep.runtime.docker.client.EngineSettingsReader;
  * @param root the root directory of the engine's host; empty for a remote engine, which has no overlay networks
  * @param onHost maps an owner in a container to the owner on the host
  */
-public record ResolverFiles(Optional<Path> root, EngineSettings settings, Path directory, UnaryOperator<FileOwner> onHost) {
+public record ResolverFiles(
+        Optional<Path> root, EngineSettings settings, Path directory, UnaryOperator<FileOwner> onHost) {
 
     public static final ResolverFiles UNCHANGED =
             new ResolverFiles(Optional.empty(), new EngineSettingsReader(), Path.of(""), UnaryOperator.identity());
@@ -48,7 +49,8 @@ public record ResolverFiles(Optional<Path> root, EngineSettings settings, Path d
         }
         hideNdots(task, hostConfig);
         // The container could not read a file without its SELinux label.
-        if (new HostsFile(task, settings).isNeeded() && !settings.values("selinux-enabled").contains("true")) {
+        if (new HostsFile(task, settings).isNeeded()
+                && !settings.values("selinux-enabled").contains("true")) {
             mount(task, HOSTS, "", hostConfig);
         }
     }
@@ -70,7 +72,9 @@ public record ResolverFiles(Optional<Path> root, EngineSettings settings, Path d
     }
 
     void delete(String taskId) {
-        root.ifPresent(any -> Stream.of(HOSTS, RESOLV_CONF).map(name -> file(taskId, name).toFile()).forEach(File::delete));
+        root.ifPresent(any -> Stream.of(HOSTS, RESOLV_CONF)
+                .map(name -> file(taskId, name).toFile())
+                .forEach(File::delete));
     }
 
     /**
@@ -79,7 +83,8 @@ public record ResolverFiles(Optional<Path> root, EngineSettings settings, Path d
      */
     private void hideNdots(TaskDescription task, ObjectNode hostConfig) {
         NameResolution names = task.container().names();
-        EngineResolverDefaults defaults = new EngineResolverDefaults(settings, root.orElseThrow().resolve("etc/" + RESOLV_CONF));
+        EngineResolverDefaults defaults =
+                new EngineResolverDefaults(settings, root.orElseThrow().resolve("etc/" + RESOLV_CONF));
         List<String> options = names.options().isEmpty() ? defaults.options() : names.options();
         if (names.servers().isEmpty() || options.stream().noneMatch(option -> option.startsWith("ndots"))) {
             return;
@@ -100,12 +105,21 @@ public record ResolverFiles(Optional<Path> root, EngineSettings settings, Path d
     private void mount(TaskDescription task, String name, String content, ObjectNode hostConfig) {
         ContainerConfig container = task.container();
         Path target = Path.of("/etc", name);
-        if (Stream.concat(container.mounts().stream(), container.files().stream().map(TaskFile::mount))
+        if (Stream.concat(
+                        container.mounts().stream(), container.files().stream().map(TaskFile::mount))
                 .noneMatch(mount -> Path.of(mount.target()).normalize().equals(target))) {
             Path file = file(task.id(), name);
             write(file, content);
-            new MountMapper(new TaskMount(TaskMount.Type.BIND, file.toString(), target.toString(), container.readOnly(),
-                    TaskMount.Propagation.RPRIVATE, 0, 0, false)).addTo(hostConfig);
+            new MountMapper(new TaskMount(
+                            TaskMount.Type.BIND,
+                            file.toString(),
+                            target.toString(),
+                            container.readOnly(),
+                            TaskMount.Propagation.RPRIVATE,
+                            0,
+                            0,
+                            false))
+                    .addTo(hostConfig);
         }
     }
 
@@ -116,7 +130,8 @@ public record ResolverFiles(Optional<Path> root, EngineSettings settings, Path d
     private void write(Path file, String content) {
         try {
             Files.createDirectories(directory);
-            Files.setPosixFilePermissions(Files.writeString(file, content), PosixFilePermissions.fromString("rw-r--r--"));
+            Files.setPosixFilePermissions(
+                    Files.writeString(file, content), PosixFilePermissions.fromString("rw-r--r--"));
             if (!settings.values("userns-remap").isEmpty()) {
                 FileOwner owner = onHost.apply(new FileOwner(0, 0));
                 Files.setAttribute(file, "unix:uid", (int) owner.uid());

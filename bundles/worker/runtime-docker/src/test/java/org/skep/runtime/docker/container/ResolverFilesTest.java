@@ -1,10 +1,5 @@
 package org.skep.runtime.docker.container;
 
-import org.skep.runtime.docker.client.EngineSettingsReader;
-import org.skep.api.runtime.ResourceLimits;
-import org.skep.api.runtime.NetworkConnection;
-import org.skep.api.runtime.TaskDescription;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -14,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +17,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.runtime.ContainerConfig;
 import org.skep.api.runtime.NameResolution;
+import org.skep.api.runtime.NetworkConnection;
+import org.skep.api.runtime.ResourceLimits;
+import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskFile;
+import org.skep.runtime.docker.client.EngineSettingsReader;
 
 class ResolverFilesTest {
 
@@ -73,7 +73,8 @@ class ResolverFilesTest {
         files().beforeCreation(task(container(), List.of(ingress)), hostConfig);
         assertThat(hostConfig).isEmpty();
 
-        TaskDescription task = task(container(), List.of(ingress, new NetworkConnection("front", List.of(), List.of("10.0.1.7/24"))));
+        TaskDescription task =
+                task(container(), List.of(ingress, new NetworkConnection("front", List.of(), List.of("10.0.1.7/24"))));
         files().beforeCreation(task, hostConfig);
         files().beforeStart(task, task.id(), "0123456789abcdef");
 
@@ -92,11 +93,22 @@ class ResolverFilesTest {
     }
 
     private ResolverFiles files() {
-        return new ResolverFiles(Optional.of(root), new EngineSettingsReader(root), root.resolve("containers"), owner -> owner);
+        return new ResolverFiles(
+                Optional.of(root), new EngineSettingsReader(root), root.resolve("containers"), owner -> owner);
     }
 
     private static TaskDescription task(ContainerConfig.Builder container, List<NetworkConnection> networks) {
-        return new TaskDescription("task", "web.1", "service", "web", "node", container.build(), ResourceLimits.NONE, List.of(), networks, Map.of());
+        return new TaskDescription(
+                "task",
+                "web.1",
+                "service",
+                "web",
+                "node",
+                container.build(),
+                ResourceLimits.NONE,
+                List.of(),
+                networks,
+                Map.of());
     }
 
     private Path mountedFile() {
