@@ -71,6 +71,11 @@ class FullDiskRecoveryIT {
         eventually("the second task has stopped", () -> countWriters(host) == 0);
         eventually("the space is free", () -> freeBytes(host) > 8_000_000);
         swarm.skep("volume create afterwards");
+        eventually(
+                "the daemon creates the files that did not fit",
+                () -> host.run("ls", state + "/docker.sock", state + "/ssh/address")
+                                .status()
+                        == 0);
         host.skepd().kill();
         host.skepd().start();
         assertThat(swarm.skep("volume ls -q")).contains("afterwards");

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.sshd.common.keyprovider.KeyPairProvider;
 import org.apache.sshd.server.SshServer;
@@ -25,6 +27,7 @@ import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
 import org.skep.api.node.Daemon;
 import org.skep.api.node.NodeConfig;
+import org.skep.api.util.Threads;
 import org.skep.http.HttpServer;
 import org.skep.shell.audit.Audit;
 import org.skep.shell.keys.KeyFiles;
@@ -43,10 +46,13 @@ public final class SshServerComponent {
     private static final Logger LOG = LoggerFactory.getLogger(SshServerComponent.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
+    private static final long RETRY_SECONDS = 5;
+
     private final Path addressFile;
     private final SshServer server;
     private final Set<SshChannelCommand> runningCommands = ConcurrentHashMap.newKeySet();
-    private boolean addressFileWritten;
+    private final ScheduledExecutorService retries = Threads.scheduler("ssh-address");
+    private volatile boolean addressFileWritten;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     volatile HttpServer http;
@@ -87,7 +93,8 @@ public final class SshServerComponent {
         try {
             server.start();
             String localAddress = localAddress(address);
-            addressFileWritten = writeAddressFile(localAddress);
+            writeAddressFile(localAddress)
+                    .ifPresent(reason -> LOG.warn("cannot write {} yet: {}", addressFile, reason));
             daemon.onShellStarted(localAddress);
             LOG.info("the shell listens on {}:{}", address.getHostString(), server.getPort());
         } catch (RuntimeException e) {
@@ -110,17 +117,20 @@ public final class SshServerComponent {
 
     /**
      * Writes the server's address to a file for local clients. The file is optional, because {@code skep} normally uses
-     * the Unix socket.
+     * the Unix socket. Tries again after a failure, because the daemon can start on a full disk.
      *
-     * @return whether the file was written
+     * @return the reason for a failure
      */
-    private boolean writeAddressFile(String address) {
+    private Optional<String> writeAddressFile(String address) {
         try {
             DurableFile.write(addressFile, (address + "\n").getBytes(StandardCharsets.UTF_8));
-            return true;
+            addressFileWritten = true;
+            return Optional.empty();
         } catch (IOException e) {
-            LOG.warn("cannot write {}, so the file is missing until the next start: {}", addressFile, IoReasons.of(e));
-            return false;
+            if (!retries.isShutdown()) {
+                retries.schedule(() -> writeAddressFile(address), RETRY_SECONDS, TimeUnit.SECONDS);
+            }
+            return Optional.of(IoReasons.of(e));
         }
     }
 
@@ -142,6 +152,7 @@ public final class SshServerComponent {
 
     @Deactivate
     void close() {
+        retries.shutdownNow();
         if (addressFileWritten) {
             deleteAddressFile();
         }

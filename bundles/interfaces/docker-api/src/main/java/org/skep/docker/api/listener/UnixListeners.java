@@ -2,9 +2,11 @@ package org.skep.docker.api.listener;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -13,6 +15,7 @@ import org.skep.api.file.IoReasons;
 import org.skep.api.node.Daemon;
 import org.skep.api.node.EngineAddress;
 import org.skep.api.node.NodeConfig;
+import org.skep.api.util.Threads;
 import org.skep.http.HttpServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +28,10 @@ public final class UnixListeners {
 
     private static final Logger LOG = LoggerFactory.getLogger(UnixListeners.class);
 
-    private final List<UnixListener> listeners = new ArrayList<>();
+    private static final long RETRY_SECONDS = 5;
+
+    private final List<UnixListener> listeners = new CopyOnWriteArrayList<>();
+    private final ScheduledExecutorService retries = Threads.scheduler("api-socket");
 
     @Activate
     public UnixListeners(@Reference NodeConfig config, @Reference Daemon daemon, @Reference HttpServer http) {
@@ -39,15 +45,12 @@ public final class UnixListeners {
             return;
         }
         Path defaultPath = config.stateDir().resolve("docker.sock");
-        try {
-            listeners.add(
-                    new UnixListener(defaultPath, ownerOption.isPresent() ? owner : engineSocketOwner(config), http));
-        } catch (IOException e) {
-            LOG.warn(
-                    "Cannot serve the Docker API on {}: {} (set another address with --api-addr)",
-                    defaultPath,
-                    IoReasons.of(e));
-        }
+        SocketOwner defaultOwner = ownerOption.isPresent() ? owner : engineSocketOwner(config);
+        listen(defaultPath, defaultOwner, http)
+                .ifPresent(reason -> LOG.warn(
+                        "Cannot serve the Docker API on {} yet: {} (set another address with --api-addr)",
+                        defaultPath,
+                        reason));
         for (Path path : config.apiDoors().sockets()) {
             try {
                 listeners.add(new UnixListener(path, owner, http));
@@ -55,6 +58,19 @@ public final class UnixListeners {
                 daemon.fail(
                         "cannot listen on " + path + ": " + IoReasons.of(e) + " (set another address with --api-addr)");
             }
+        }
+    }
+
+    /** Tries again after a failure, because the daemon can start on a full disk. Returns the reason for a failure. */
+    private Optional<String> listen(Path path, SocketOwner owner, HttpServer http) {
+        try {
+            listeners.add(new UnixListener(path, owner, http));
+            return Optional.empty();
+        } catch (IOException e) {
+            if (!retries.isShutdown()) {
+                retries.schedule(() -> listen(path, owner, http), RETRY_SECONDS, TimeUnit.SECONDS);
+            }
+            return Optional.of(IoReasons.of(e));
         }
     }
 
@@ -68,7 +84,9 @@ public final class UnixListeners {
     }
 
     @Deactivate
-    void close() {
+    void close() throws InterruptedException {
+        retries.shutdownNow();
+        retries.awaitTermination(RETRY_SECONDS, TimeUnit.SECONDS);
         for (UnixListener listener : listeners) {
             try {
                 listener.close();
