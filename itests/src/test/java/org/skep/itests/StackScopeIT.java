@@ -410,7 +410,7 @@ class StackScopeIT {
 
     @Test
     void warnsAboutRoutesWhenTheyAreWritten() throws IOException {
-        String route = "grpc.test:80,protocol=h2c,max-body=1M,auth=secret:mine-grpc_users";
+        String route = "grpc.test:80,protocol=h2c,auth=secret:mine-grpc_users";
         String file = "services: {app: {image: busybox, deploy: {replicas: 0}, x-skep: {routes: ['%s']}}}\n"
                 + "networks: {default: {driver: bridge}}";
         sshAs("local", "ann:hunter2abcdeE", "secret create -l com.docker.stack.namespace=mine-grpc mine-grpc_users -")
@@ -427,7 +427,7 @@ class StackScopeIT {
                                         + " busybox")))
                 .allSatisfy(result -> assertThat(output(result))
                         .startsWith("status 0")
-                        .contains("max-body blocks gRPC streams", "seems to have DES hashes"));
+                        .contains("seems to have DES hashes"));
         node.skep("service rm grpc; stack rm mine-grpc").expectSuccess();
     }
 

@@ -1,5 +1,7 @@
 package org.skep.ingress.proxy;
 
+import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +25,9 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
     static final String DASHBOARD_BACKEND = "dashboard";
     static final String BACKEND_PREFIX = "pool";
 
+    private static final String LOGINS = "logins.lua";
+    private static final String BODY_LIMIT = "body-limit.lua";
+
     private static final int MIN_BACKENDS = 128;
 
     /** Has room for 64 KiB of headers, 8 bytes of overhead for each header, and 2 KiB for the proxy's own headers. */
@@ -33,7 +38,14 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
 
     /** Identifies the configuration without its routes, servers and certificates. */
     String digest() throws IOException {
-        return Texts.digest(fixedSections("socket") + LoginChecker.script()).substring(0, DIGEST_LENGTH);
+        String text = fixedSections("socket") + options.limitedPools() + script(LOGINS) + script(BODY_LIMIT);
+        return Texts.digest(text).substring(0, DIGEST_LENGTH);
+    }
+
+    private static String script(String name) throws IOException {
+        try (InputStream in = HaproxyConfig.class.getResourceAsStream(name)) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     void write(ProxyPlan plan, Path socket) throws IOException {
@@ -44,13 +56,18 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
             text.append("backend " + BACKEND_PREFIX + i + "\n" + OptionRules.BACKEND);
             if (i < pools.size()) {
                 backends.put(pools.get(i), BACKEND_PREFIX + i);
+                if (options.limitedPools().contains(pools.get(i))) {
+                    text.append(OptionRules.LIMITED_BACKEND);
+                }
                 for (Server server : plan.pools().get(pools.get(i))) {
                     text.append("    server " + server.name() + " " + server.arguments() + "\n");
                 }
             }
         }
         Files.writeString(files.config(), text);
-        Files.writeString(files.loginScript(), LoginChecker.script());
+        for (String name : List.of(LOGINS, BODY_LIMIT)) {
+            Files.writeString(files.script(name), script(name));
+        }
         writeMap(files.hostMap(), plan.hosts());
         writeMap(files.routeMap(), plan.routeMap(backends));
         for (RuleMap map : RuleMap.values()) {
@@ -112,8 +129,9 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
                     ssl-default-bind-ciphers ECDHE+AESGCM:ECDHE+CHACHA20
                     .if feature(LUA)
                     lua-load %s
+                    lua-load %s
                     .endif
-                """.formatted(socket, BUFFER_KIB << 10, maxBuffers(), files.loginScript());
+                """.formatted(socket, BUFFER_KIB << 10, maxBuffers(), files.script(LOGINS), files.script(BODY_LIMIT));
         return ProxyFiles.daemonUid() == 0 ? common + "    uid 65534\n    gid 65534\n" : common;
     }
 

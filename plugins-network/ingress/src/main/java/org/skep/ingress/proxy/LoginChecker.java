@@ -29,12 +29,6 @@ final class LoginChecker implements AutoCloseable {
     private volatile Target target;
     private Optional<Thread> thread = Optional.empty();
 
-    static String script() throws IOException {
-        try (InputStream in = LoginChecker.class.getResourceAsStream("logins.lua")) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
-    }
-
     /** Serves the running process while any list has hashes. Returns why the hashes cannot be checked. */
     synchronized Optional<String> serve(Haproxy haproxy, List<Passwords> passwords) throws IOException {
         Map<String, Passwords> lists = new HashMap<>();

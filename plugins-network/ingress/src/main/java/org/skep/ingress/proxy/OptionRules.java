@@ -8,6 +8,18 @@ record OptionRules(ProxyFiles files) {
     /** For each backend. If the cookie's task is gone or does not respond, HAProxy chooses another task. */
     static final String BACKEND = "    use-server %[var(txn.task)] if { var(txn.task) -m found }\n";
 
+    /**
+     * Only for the backends of routes with {@code max-body}, because a Lua filter slows down each request. HAProxy
+     * responds to an error of the filter as to an invalid request.
+     */
+    static final String LIMITED_BACKEND = """
+                .if feature(LUA)
+                filter lua.limit-body
+                .endif
+                http-error status 400 content-type text/plain string "The request is too large or invalid.\\n"
+                http-after-response set-status 413 if { var(txn.too_large) -m found }
+            """;
+
     static final String TABLES = "backend logins\n    stick-table type binary len 32 size 100k expire 7d\n";
 
     /** The order makes the rate limit apply to attempts to guess a password. */
@@ -123,21 +135,25 @@ record OptionRules(ProxyFiles files) {
     }
 
     /**
-     * HAProxy cannot limit a body while it forwards the body. A request without a length must therefore fit into the
-     * buffer, with room to spare, because a full buffer may hold only the start of the request.
+     * Without Lua, HAProxy cannot limit a body while it forwards the body. A request without a length must then fit into
+     * the buffer, with room to spare, because a full buffer may hold only the start of the request.
      */
     private static String bodySize() {
         return """
                     acl has_max_body var(txn.options),field(4,|) -m int gt 0
                     acl has_length req.hdr(content-length) -m found
                     http-request set-var(txn.max_body) var(txn.options),field(4,|) if has_max_body
-                    http-request wait-for-body time 30s if has_max_body !has_length
-                    http-request set-var(txn.body) req.body_len if has_max_body
                     http-request set-var(txn.body) req.hdr_val(content-length) if has_max_body has_length
-                    http-request deny status 413 content-type text/plain string "The request is too large.\\n" \
-                if has_max_body { var(txn.body),sub(txn.max_body) gt 0 }
+                    .if feature(LUA)
+                    http-request set-var(txn.max_stream) var(txn.max_body),add(0) if has_max_body !has_length
+                    .else
+                    http-request wait-for-body time 30s if has_max_body !has_length
+                    http-request set-var(txn.body) req.body_len if has_max_body !has_length
                     http-request deny status 411 content-type text/plain string "Content-Length is required.\\n" \
                 if has_max_body !has_length { req.hdrs,length,add(txn.body) gt 49152 }
+                    .endif
+                    http-request deny status 413 content-type text/plain string "The request is too large.\\n" \
+                if has_max_body { var(txn.body),sub(txn.max_body) gt 0 }
                 """;
     }
 

@@ -45,8 +45,8 @@ record ProxyFiles(Path directory) {
         return directory.resolve("haproxy.log");
     }
 
-    Path loginScript() {
-        return directory.resolve("logins.lua");
+    Path script(String name) {
+        return directory.resolve(name);
     }
 
     Path hostMap() {

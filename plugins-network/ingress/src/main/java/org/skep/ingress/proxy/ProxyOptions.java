@@ -1,5 +1,6 @@
 package org.skep.ingress.proxy;
 
+import java.util.SortedSet;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import org.skep.ingress.traffic.LogReceiver;
  * The part of the configuration whose change requires a new HAProxy process.
  *
  * @param stripDepths the numbers of path segments that routes remove, in ascending order
+ * @param limitedPools the pools of the routes with {@code max-body}
  * @param dashboard the address and port of this node's dashboard; empty if the dashboard has no fixed port
  * @param publishAddress the only address to listen on; empty for all addresses
  */
@@ -19,6 +21,7 @@ record ProxyOptions(
         List<String> proxyProtocolPeers,
         String clientIpHeader,
         List<Integer> stripDepths,
+        SortedSet<String> limitedPools,
         String dashboard,
         Optional<String> publishAddress) {
 

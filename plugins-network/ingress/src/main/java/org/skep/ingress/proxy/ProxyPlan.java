@@ -1,5 +1,7 @@
 package org.skep.ingress.proxy;
 
+import java.util.TreeSet;
+import java.util.SortedSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +43,7 @@ record ProxyPlan(
         Map<String, RouteAction> routes = new TreeMap<>();
         Map<String, Set<Server>> pools = new TreeMap<>();
         Map<String, HostCertificate> certificates = new TreeMap<>();
+        SortedSet<String> limitedPools = new TreeSet<>();
         SharedCertificates shared = new SharedCertificates(sites, name -> Optional.ofNullable(available.get(name)));
         for (Site site : sites) {
             Optional<String> certificate = shared.nameFor(site);
@@ -55,6 +58,9 @@ record ProxyPlan(
                 routes.put(binding.route().address() + "/", action);
                 if (action.hasPool()) {
                     pools.computeIfAbsent(action.pool(), pool -> servers.of(binding));
+                    if (binding.route().options().maxBody() > 0) {
+                        limitedPools.add(action.pool());
+                    }
                 }
             }
         }
@@ -71,6 +77,7 @@ record ProxyPlan(
                 settings.proxyProtocolPeers(),
                 settings.clientIpHeader(),
                 stripDepths,
+                limitedPools,
                 dashboard,
                 publishAddress);
         return new ProxyPlan(options, hosts, routes, pools, certificates, optionMaps.withServers(pools.values()));

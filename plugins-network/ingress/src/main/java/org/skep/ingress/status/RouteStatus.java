@@ -77,11 +77,6 @@ public record RouteStatus(String address, String service, String target, String 
     public static List<String> warnings(SwarmView view, Route route) {
         List<String> warnings = new ArrayList<>();
         String prefix = "route " + route.address() + ": ";
-        if (route.h2c() && route.options().maxBody() > 0) {
-            warnings.add(
-                    prefix
-                            + "max-body blocks gRPC streams from clients, and messages above 48 KiB; remove max-body, and limit the size in the task");
-        }
         String secret = route.options().authSecret();
         if (!secret.isEmpty()
                 && view.secret(secret).filter(PasswordList::resemblesDesHashes).isPresent()) {

@@ -103,12 +103,12 @@ public record Request(
 
     /** @param state HAProxy's termination state */
     private static String reason(String state, int status) {
-        return switch (state) {
+        // The filter for max-body ends a request in any phase.
+        return switch (status == 413 && state.startsWith("P") ? "PR" : state) {
             case "--" -> "";
             case "SC", "sC", "sQ" -> "no task accepted the connection";
             case "SH" -> "the task closed the connection without a response";
             case "sH" -> "the task did not respond in time";
-            case "cR" -> "the client timed out, or sent a stream to a route with max-body";
             case "PH" -> "the task sent an invalid response";
             case "SD", "SL", "sD", "sL" -> "the task did not complete the response";
             case "LR", "PR" -> ownReason(status, state.equals("LR"));

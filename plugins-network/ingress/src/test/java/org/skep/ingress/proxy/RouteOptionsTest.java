@@ -221,7 +221,9 @@ class RouteOptionsTest extends HaproxyFixture {
         assertThat(postChunked("small.test", 1025)).isEqualTo(413);
         assertThat(post("large.test", "Content-Length: 500000", "x".repeat(500_000)))
                 .isEqualTo(200);
-        assertThat(postChunked("large.test", 60_000)).isEqualTo(411);
+        assertThat(postChunked("large.test", 1 << 20)).isEqualTo(200);
+        assertThat(postChunked("large.test", (1 << 20) + 1)).isEqualTo(413);
+        assertThat(postChunked("a.test", (1 << 20) + 1)).isEqualTo(200);
     }
 
     @Test

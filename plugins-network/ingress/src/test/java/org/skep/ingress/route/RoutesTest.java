@@ -113,13 +113,14 @@ class RoutesTest {
     @Test
     void warnsAboutARouteBeforeTheRouteIsPublished() {
         try (TestSwarm withoutController = new TestSwarm()) {
-            withoutController.deploy(routed("web", "a.test:80,protocol=h2c,max-body=1M"));
+            withoutController.setSecret("users", "ann:hunter2abcdeE");
+            withoutController.deploy(routed("web", "a.test:80,auth=secret:users"));
             var view = withoutController.view();
 
             assertThat(RouteStatus.warnings(view, RouteTable.of(view), binding -> true))
                     .singleElement()
                     .asString()
-                    .startsWith("route a.test: max-body blocks gRPC streams");
+                    .startsWith("route a.test: secret users seems to have DES hashes");
         }
     }
 
@@ -409,17 +410,6 @@ class RoutesTest {
 
         swarm.setSecret("users", "ann:hunter2abcdeE\nbob:two");
         assertThat(extension.explain(id)).hasSize(1);
-    }
-
-    @Test
-    void warnsThatMaxBodyBlocksStreams() {
-        String id = swarm.deploy(routed("web", "a.test:80,protocol=h2c,max-body=1M b.test:80,max-body=1M"));
-
-        assertThat(extension.explain(id))
-                .filteredOn(line -> line.contains("max-body"))
-                .singleElement()
-                .asString()
-                .startsWith("route a.test: max-body blocks gRPC streams");
     }
 
     @Test
