@@ -1,5 +1,6 @@
 package org.skep.volume.nfs;
 
+import java.util.Optional;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -19,9 +20,9 @@ import org.skep.api.mount.Origin;
  * @param server a host name or an IP address
  * @param path the path that the server exports
  * @param mountOptions the values for {@code mount -o}
- * @param direct whether to use a {@link KernelMounter}
+ * @param directType the file system type for a {@link KernelMounter}; empty to use {@code mount.nfs}
  */
-record NfsOptions(String server, String path, List<String> mountOptions, boolean direct) {
+record NfsOptions(String server, String path, List<String> mountOptions, Optional<String> directType) {
 
     private static final String SERVER = "server";
     private static final String PATH = "path";
@@ -48,15 +49,24 @@ record NfsOptions(String server, String path, List<String> mountOptions, boolean
                         "it takes server, path, version, options and direct");
             }
         }
-        String direct = options.getOrDefault(DIRECT, "false");
-        if (!direct.matches("true|false")) {
-            throw invalid(DIRECT, direct, "true or false");
-        }
         return new NfsOptions(
                 server(required(options, SERVER)),
                 path(required(options, PATH)),
                 mountOptions(options),
-                direct.equals("true"));
+                directType(options.getOrDefault(DIRECT, "false")));
+    }
+
+    private static Optional<String> directType(String value) {
+        return switch (value) {
+            case "false" -> Optional.empty();
+            case "true" -> Optional.of("nfs");
+            case "nfs4" -> Optional.of("nfs4");
+            default -> throw invalid(DIRECT, value, "true, false or nfs4");
+        };
+    }
+
+    boolean selectsVersion() {
+        return mountOptions.stream().anyMatch(VERSION_OPTION.asMatchPredicate());
     }
 
     /** Returns the file system type, source and options to mount. */

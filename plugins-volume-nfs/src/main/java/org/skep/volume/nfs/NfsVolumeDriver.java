@@ -1,5 +1,6 @@
 package org.skep.volume.nfs;
 
+import java.util.Optional;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,12 +22,15 @@ import org.skep.api.volume.VolumeDriver;
 @Component(property = "skep.driver=nfs")
 public final class NfsVolumeDriver implements VolumeDriver, HostCheck {
 
-    private final Mounter direct = new SystemMounter(
-            List.of("mount", "-i"), List.of("umount"), Path.of("/proc/self/mountinfo"), Duration.ofMinutes(1));
+    private static final Path MOUNT_TABLE = Path.of("/proc/self/mountinfo");
+
+    private final Mounter direct =
+            new SystemMounter(KernelMounter.COMMAND, List.of("umount"), MOUNT_TABLE, Duration.ofMinutes(1));
     private final Path root;
     private final Mounter mounter;
     private final MountedVolumes volumes;
     private final ServerMonitor monitor;
+    private final ProtocolVersions versions;
 
     @Activate
     public NfsVolumeDriver(@Reference NodeConfig config) {
@@ -38,6 +42,8 @@ public final class NfsVolumeDriver implements VolumeDriver, HostCheck {
         this.mounter = mounter;
         volumes = new MountedVolumes(root, mounter);
         monitor = new ServerMonitor(volumes);
+        versions = new ProtocolVersions(root);
+        versions.recordMounted(MOUNT_TABLE);
     }
 
     @Override
@@ -48,7 +54,10 @@ public final class NfsVolumeDriver implements VolumeDriver, HostCheck {
     @Override
     public Path mount(VolumeDescription volume, String taskId) throws InterruptedException {
         NfsOptions options = NfsOptions.of(volume.options());
-        Mounter selected = options.direct() ? new KernelMounter(direct, mounter, options.server()) : mounter;
+        Optional<String> previousVersion = options.selectsVersion() ? Optional.empty() : versions.of(volume.name());
+        Mounter selected = options.directType()
+                .<Mounter>map(type -> new KernelMounter(direct, mounter, options.server(), type, previousVersion))
+                .orElse(mounter);
         return monitor.await(options.source(), volume.name(), () -> new MountedVolumes(root, selected)
                 .mount(volume.name(), options.origin(), taskId));
     }
@@ -62,6 +71,7 @@ public final class NfsVolumeDriver implements VolumeDriver, HostCheck {
     @Override
     public void remove(VolumeDescription volume) {
         volumes.remove(volume.name());
+        versions.forget(volume.name());
     }
 
     @Override

@@ -27,6 +27,7 @@ final class Guest {
         guest.readsAndWrites();
         guest.survivesARestart();
         guest.mountsAsDockerDoes();
+        guest.keepsTheVersionOfAVolumeInUse();
         guest.reportsWrongPath();
         guest.reportsUnreachableServer();
         guest.unmountsAfterServerDies();
@@ -72,7 +73,8 @@ final class Guest {
         List<VolumeDescription> volumes = List.of(
                 direct("named", "my_nas", "/export", "nfsvers=4"),
                 direct("numbered", SERVER, "/export/sub", "v4,"),
-                direct("linked", SERVER, "/export/link", "nfsvers=4"));
+                direct("linked", SERVER, "/export/link", "nfsvers=4"),
+                typeNfs4("typed"));
         for (VolumeDescription volume : volumes) {
             Path path = withoutHelper.mount(volume, "task1");
             assertThat(withoutHelper.mount(volume, "task2")).isEqualTo(path);
@@ -87,6 +89,27 @@ final class Guest {
         VolumeDescription negotiated = direct("negotiated", SERVER, "/export", "");
         assertThat(driver.mount(negotiated, "task1").resolve("from-server")).hasContent("hello guest");
         driver.unmount(negotiated, "task1");
+    }
+
+    /** The type nfs4 means version 4.0, but an earlier release has mounted the volume with version 4.2. */
+    private void keepsTheVersionOfAVolumeInUse() throws Exception {
+        Path path = driver.mount(direct("used", SERVER, "/export", "vers=4.2"), "task1");
+        NfsVolumeDriver upgraded = new NfsVolumeDriver(ROOT, new SystemMounter());
+        VolumeDescription volume = typeNfs4("used");
+        upgraded.unmount(volume, "task1");
+
+        upgraded.mount(volume, "task2");
+        assertThat(mounts()).containsPattern(path + " nfs4 \\S*vers=4.2");
+
+        upgraded.unmount(volume, "task2");
+        upgraded.remove(volume);
+        upgraded.mount(volume, "task3");
+        assertThat(mounts()).containsPattern(path + " nfs4 \\S*vers=4.0");
+        upgraded.unmount(volume, "task3");
+    }
+
+    private static VolumeDescription typeNfs4(String name) {
+        return new VolumeDescription(name, Map.of("server", SERVER, "path", "/export", "direct", "nfs4"));
     }
 
     private static VolumeDescription direct(String name, String server, String path, String options) {

@@ -1,5 +1,6 @@
 package org.skep.volume.nfs;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ class KernelMounterTest {
     }
 
     private static void mount(String error) throws InterruptedException {
-        new KernelMounter(failing(error), failing("helper"), "127.0.0.1")
+        new KernelMounter(failing(error), failing("helper"), "127.0.0.1", "nfs", Optional.empty())
                 .mount(new Origin("nfs", ":/", List.of()), Path.of("unused"));
     }
 

@@ -80,7 +80,7 @@ final class NfsVolumes implements VolumeDriver {
                     "type=nfs requires the server's address, such as o=addr=HOST,rw");
         }
         Map<String, String> translated = new HashMap<>();
-        translated.put("direct", "true");
+        translated.put("direct", options.type().equals("nfs4") ? "nfs4" : "true");
         translated.put("server", server);
         translated.put("path", options.device().substring(pathStart));
         List<String> others = options.without(ADDRESS);

@@ -148,6 +148,14 @@ class MountOptionsTest {
     }
 
     @Test
+    void passesTheTypeNfs4ToNfsDriver() throws Exception {
+        Nfs nfs = new Nfs();
+        driver.bindNfs(nfs);
+        driver.mount(volume("type=nfs4", "o=addr=nas", "device=:/export"), "task1");
+        assertThat(nfs.mounted.get(0).options()).containsEntry("direct", "nfs4");
+    }
+
+    @Test
     void nfsVolumeWaitsForNfsDriver() {
         VolumeDescription volume = volume("type=nfs", "o=addr=nas", "device=:/export");
         assertThatThrownBy(() -> driver.mount(volume, "task1"))
