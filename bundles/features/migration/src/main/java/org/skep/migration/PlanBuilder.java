@@ -79,7 +79,7 @@ record PlanBuilder(SwarmModeState source, Findings findings) {
                         "service " + service.name() + " runs on node " + node.hostname()
                                 + ", but Skep's node does not meet "
                                 + spec.getTask().getPlacement().getConstraintsList(),
-                        "give the node the same role and host name, and start skepd with --label for engine labels");
+                        "give the node the same role, host name and engine labels");
             }
         }
     }

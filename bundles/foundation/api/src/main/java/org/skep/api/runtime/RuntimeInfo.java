@@ -1,5 +1,6 @@
 package org.skep.api.runtime;
 
+import java.util.Map;
 import java.util.List;
 
 /**
@@ -12,6 +13,7 @@ import java.util.List;
  * @param memoryBytes the host's memory
  * @param logDrivers the available logging drivers; empty if unknown
  * @param genericResources the generic resources that are configured in the engine
+ * @param labels the labels that are configured in the engine
  */
 public record RuntimeInfo(
         String version,
@@ -20,10 +22,24 @@ public record RuntimeInfo(
         long nanoCpus,
         long memoryBytes,
         List<String> logDrivers,
-        List<GenericResource> genericResources) {
+        List<GenericResource> genericResources,
+        Map<String, String> labels) {
     public RuntimeInfo {
         logDrivers = List.copyOf(logDrivers);
         genericResources = List.copyOf(genericResources);
+        labels = Map.copyOf(labels);
+    }
+
+    /** Creates the information for a runtime without labels. */
+    public RuntimeInfo(
+            String version,
+            String os,
+            String architecture,
+            long nanoCpus,
+            long memoryBytes,
+            List<String> logDrivers,
+            List<GenericResource> genericResources) {
+        this(version, os, architecture, nanoCpus, memoryBytes, logDrivers, genericResources, Map.of());
     }
 
     /** Creates the information for a runtime without logging drivers or generic resources. */

@@ -145,7 +145,7 @@ public final class NodeDescriber {
         }
         RuntimeInfo info = lastKnown();
         EngineDescription.Builder engine =
-                EngineDescription.newBuilder().setEngineVersion(info.version()).putAllLabels(config.labels());
+                EngineDescription.newBuilder().setEngineVersion(info.version()).putAllLabels(info.labels()).putAllLabels(config.labels());
         runtime.ifPresent(present -> engine.addPlugins(plugin("Runtime", present.name())));
         addAll(
                 engine,

@@ -1,5 +1,7 @@
 package org.skep.runtime.docker.client;
 
+import java.util.HashMap;
+import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +27,20 @@ public record EngineInfo(JsonNode info) {
                 TimeUnit.SECONDS.toNanos(info.path("NCPU").asLong()),
                 info.path("MemTotal").asLong(),
                 logDrivers,
-                genericResources());
+                genericResources(),
+                labels());
+    }
+
+    /** As in swarm mode, a label without an equals sign is ignored. */
+    private Map<String, String> labels() {
+        Map<String, String> labels = new HashMap<>();
+        for (JsonNode label : info.path("Labels")) {
+            String[] parts = label.asText().split("=", 2);
+            if (parts.length == 2) {
+                labels.put(parts[0], parts[1]);
+            }
+        }
+        return labels;
     }
 
     /**
