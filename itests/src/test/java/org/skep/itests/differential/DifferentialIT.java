@@ -35,7 +35,7 @@ class DifferentialIT {
         Transcript skep = transcript(
                 new Skep(), host -> host.state().resolve("docker.sock").toString());
 
-        KnownDifferences explanations = KnownDifferences.read("explanations.txt");
+        KnownDifferences explanations = KnownDifferences.parse(TestResources.read("explanations.txt"));
         List<Difference> unexplained = Transcript.differences(docker, skep).stream()
                 .filter(difference -> !explanations.explain(difference))
                 .toList();

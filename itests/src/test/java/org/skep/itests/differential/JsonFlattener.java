@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Converts JSON to lines of the form {@code path = value}. */
-final class JsonFlattener {
+public final class JsonFlattener {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -15,7 +15,7 @@ final class JsonFlattener {
 
     private JsonFlattener() {}
 
-    static List<String> lines(String json) {
+    public static List<String> lines(String json) {
         try {
             JsonFlattener flattener = new JsonFlattener();
             flattener.add("", JSON.readTree(json));

@@ -5,22 +5,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import org.skep.itests.differential.Transcript.Difference;
 
 /**
- * The known differences from swarm mode. Each paragraph of the resource has a reason after a {@code #},
+ * The known differences from swarm mode or from a release. Each paragraph of the text has a reason after a {@code #},
  * followed by patterns for the differences that it explains. Every pattern must match a difference, unless its reason
  * starts with "Sometimes".
  */
-final class KnownDifferences {
+public final class KnownDifferences {
 
     private final Map<Pattern, String> reasons = new LinkedHashMap<>();
-    private final Map<Pattern, List<Difference>> explained = new LinkedHashMap<>();
+    private final Map<Pattern, List<Object>> explained = new LinkedHashMap<>();
 
-    static KnownDifferences read(String resource) {
+    public static KnownDifferences parse(String text) {
         KnownDifferences explanations = new KnownDifferences();
         String reason = "";
-        for (String line : TestResources.read(resource).lines().toList()) {
+        for (String line : text.lines().toList()) {
             if (line.startsWith("# ")) {
                 reason = line.substring(2);
             } else if (!line.isBlank()) {
@@ -32,8 +31,8 @@ final class KnownDifferences {
         return explanations;
     }
 
-    boolean explain(Difference difference) {
-        for (Map.Entry<Pattern, List<Difference>> entry : explained.entrySet()) {
+    public boolean explain(Object difference) {
+        for (Map.Entry<Pattern, List<Object>> entry : explained.entrySet()) {
             if (entry.getKey().matcher(difference.toString()).find()) {
                 entry.getValue().add(difference);
                 return true;
@@ -42,7 +41,7 @@ final class KnownDifferences {
         return false;
     }
 
-    List<String> unused() {
+    public List<String> unused() {
         return explained.entrySet().stream()
                 .filter(entry -> entry.getValue().isEmpty())
                 .filter(entry -> !reasons.get(entry.getKey()).startsWith("Sometimes"))

@@ -61,7 +61,7 @@ class RunningTasksIT {
         Transcript docker = transcript(new SwarmMode(), settings, seed);
         Transcript skep = transcript(new Skep(), settings, seed);
 
-        KnownDifferences known = KnownDifferences.read("task-differences.txt");
+        KnownDifferences known = KnownDifferences.parse(TestResources.read("task-differences.txt"));
         assertThat(Transcript.differences(docker, skep))
                 .filteredOn(difference -> !known.explain(difference))
                 .as("unexplained differences with %s", settings)
