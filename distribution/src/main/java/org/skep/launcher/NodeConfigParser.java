@@ -26,6 +26,7 @@ import org.skep.api.node.NodeConfig.Backups;
 import org.skep.api.node.NodeConfig.LogLevel;
 import org.skep.api.node.NodeConfig.RuntimeChoice;
 import org.skep.api.node.RebootCommand;
+import org.skep.api.text.Durations;
 
 /** Validates the settings and converts them to a {@link NodeConfig}. All values are validated here. */
 final class NodeConfigParser {
@@ -136,11 +137,9 @@ final class NodeConfigParser {
     }
 
     private static Duration interval(DaemonSetting setting) {
-        if (!setting.value().matches("[1-9][0-9]{0,3}[mhd]")) {
-            throw setting.invalid("is not a duration such as 30m, 12h or 7d");
-        }
-        String text = setting.value().toUpperCase(Locale.ROOT);
-        return Duration.parse(text.endsWith("D") ? "P" + text : "PT" + text);
+        return Durations.tryParse(setting.value())
+                .filter(interval -> interval.toMinutes() > 0)
+                .orElseThrow(() -> setting.invalid("is not a duration such as 30m, 12h or 7d"));
     }
 
     private static int count(DaemonSetting setting) {

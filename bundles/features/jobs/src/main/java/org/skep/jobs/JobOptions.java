@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceOption;
+import org.skep.api.text.Durations;
 
 /** The service options of scheduled jobs, and their values for one service. */
 record JobOptions(ServiceDefinition service) {
@@ -28,8 +28,6 @@ record JobOptions(ServiceDefinition service) {
             .implyingJob();
 
     static final List<ServiceOption> ALL = List.of(SCHEDULE, TIMEZONE, OVERLAP, TIMEOUT, SUSPEND, ON_DEMAND);
-
-    private static final Pattern DURATION = Pattern.compile("(\\d{1,6}h)?(\\d{1,6}m)?(\\d{1,9}s)?");
 
     /** The action for a new run while another run is active. */
     enum Overlap {
@@ -116,13 +114,7 @@ record JobOptions(ServiceDefinition service) {
     }
 
     private static Optional<Duration> parseDuration(String text) {
-        String value = text.strip();
-        if (value.equals("0")) {
-            return Optional.of(Duration.ZERO);
-        }
-        return !value.isEmpty() && DURATION.matcher(value).matches()
-                ? Optional.of(Duration.parse("PT" + value.toUpperCase(Locale.ROOT)))
-                : Optional.empty();
+        return Durations.tryParse(text.strip());
     }
 
     private static Optional<SkepException> invalid(ServiceOption option, String value, String hint) {

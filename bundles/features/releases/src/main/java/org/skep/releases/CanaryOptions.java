@@ -2,14 +2,13 @@ package org.skep.releases;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.osgi.service.component.annotations.Component;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceExtension;
 import org.skep.api.swarm.ServiceOption;
+import org.skep.api.text.Durations;
 
 /** Declares and validates the options of canaries. The orchestrator reads the number of canaries from its label. */
 @Component(service = ServiceExtension.class)
@@ -20,8 +19,6 @@ public final class CanaryOptions implements ServiceExtension {
             "Start N tasks of a new revision beside the old tasks, and wait for \"service promote\"");
     static final ServiceOption AUTO_PROMOTE = ServiceOption.value(
             "update.auto-promote", "DURATION", "Promote the canaries when they have run this long without trouble");
-
-    private static final Pattern DURATION = Pattern.compile("([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,9}s)?");
 
     @Override
     public List<ServiceOption> options() {
@@ -41,8 +38,6 @@ public final class CanaryOptions implements ServiceExtension {
 
     /** Returns empty if the option is missing or invalid. */
     static Optional<Duration> promotionDelay(ServiceDefinition service) {
-        return service.option(AUTO_PROMOTE)
-                .filter(DURATION.asMatchPredicate())
-                .map(text -> Duration.parse("PT" + text.toUpperCase(Locale.ROOT)));
+        return service.option(AUTO_PROMOTE).flatMap(Durations::tryParse);
     }
 }

@@ -1,7 +1,6 @@
 package org.skep.api.command;
 
 import java.time.Duration;
-import org.skep.api.SkepException;
 import org.skep.api.text.Durations;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -13,15 +12,9 @@ public final class TimeoutConverter implements ITypeConverter<Duration> {
 
     @Override
     public Duration convert(String text) {
-        Duration duration;
-        try {
-            duration = text.matches("[0-9]{1,9}ms")
-                    ? Duration.ofMillis(Long.parseLong(text.replace("ms", "")))
-                    : Durations.parse("--timeout", text);
-        } catch (SkepException e) {
-            throw new TypeConversionException("use a duration such as 500ms, 90s or 1h30m");
-        }
-        if (duration.isZero() || duration.compareTo(MAX_TIMEOUT) > 0) {
+        Duration duration = Durations.tryParse(text)
+                .orElseThrow(() -> new TypeConversionException("use a duration such as 500ms, 90s or 1h30m"));
+        if (duration.toMillis() == 0 || duration.compareTo(MAX_TIMEOUT) > 0) {
             throw new TypeConversionException("use a duration from 1ms to 365d");
         }
         return duration;

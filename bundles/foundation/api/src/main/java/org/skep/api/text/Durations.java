@@ -1,37 +1,61 @@
 package org.skep.api.text;
 
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.regex.Matcher;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
 
 /** Parses and formats durations in the flags, settings and tables of plug-ins. */
 public final class Durations {
 
-    private static final Pattern DURATION =
-            Pattern.compile("(?:(\\d{1,6})d)?(?:(\\d{1,6})h)?(?:(\\d{1,6})m)?(?:(\\d{1,6})s)?");
+    private static final Pattern PART = Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|μs|ms|s|m|h|d)");
+    private static final Pattern DURATION = Pattern.compile("\\+?(0|(?:" + PART.pattern() + ")+)");
+    private static final Map<String, ChronoUnit> UNITS = Map.of(
+            "ns", ChronoUnit.NANOS,
+            "us", ChronoUnit.MICROS,
+            "µs", ChronoUnit.MICROS,
+            "μs", ChronoUnit.MICROS,
+            "ms", ChronoUnit.MILLIS,
+            "s", ChronoUnit.SECONDS,
+            "m", ChronoUnit.MINUTES,
+            "h", ChronoUnit.HOURS,
+            "d", ChronoUnit.DAYS);
+    private static final int MAX_LENGTH = 64;
+    private static final BigDecimal MAX_SECONDS = BigDecimal.TEN.pow(11);
 
     private Durations() {}
 
     /** @param argument the name of the flag or setting, for the error message */
     public static Duration parse(String argument, String text) {
-        Matcher matcher = DURATION.matcher(text);
-        if (text.isEmpty() || !matcher.matches()) {
+        return tryParse(text).orElseThrow(() -> {
             String shown = text.substring(0, Math.min(text.length(), 50)).replaceAll("\\p{C}", " ");
-            throw SkepException.user(
+            return SkepException.user(
                     "INVALID_ARGUMENT",
                     "invalid " + argument + ": '" + shown + "' is not a duration",
                     "use a value such as 30s, 1h30m or 2d");
-        }
-        return Duration.ofDays(number(matcher.group(1)))
-                .plusHours(number(matcher.group(2)))
-                .plusMinutes(number(matcher.group(3)))
-                .plusSeconds(number(matcher.group(4)));
+        });
     }
 
-    private static long number(String digits) {
-        return digits == null ? 0 : Long.parseLong(digits);
+    /** Accepts Go's syntax, and the unit {@code d}. Returns empty for other text and for a negative duration. */
+    public static Optional<Duration> tryParse(String text) {
+        if (text.length() > MAX_LENGTH || !DURATION.matcher(text).matches()) {
+            return Optional.empty();
+        }
+        BigDecimal seconds = PART.matcher(text)
+                .results()
+                .map(part -> new BigDecimal(part.group(1))
+                        .multiply(BigDecimal.valueOf(
+                                UNITS.get(part.group(2)).getDuration().toNanos(), 9)))
+                .reduce(BigDecimal.ZERO, BigDecimal::add);
+        return Optional.of(seconds)
+                .filter(total -> total.compareTo(MAX_SECONDS) <= 0)
+                .map(total -> Duration.ofSeconds(
+                        total.longValue(),
+                        total.remainder(BigDecimal.ONE).movePointRight(9).longValue()));
     }
 
     /** Returns a text such as {@code 5m ago}. */

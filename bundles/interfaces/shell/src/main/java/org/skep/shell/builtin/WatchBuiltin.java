@@ -10,6 +10,7 @@ import java.util.Locale;
 import org.skep.api.SkepException;
 import org.skep.api.command.OptionsFirst;
 import org.skep.api.command.Recorded;
+import org.skep.api.command.SecondsConverter;
 import org.skep.api.command.Session.Screen;
 import org.skep.shell.line.ShellLine;
 import org.skep.shell.line.Variables;
@@ -26,7 +27,11 @@ import picocli.CommandLine.Parameters;
 public final class WatchBuiltin implements Builtin {
 
     @Recorded
-    @Option(names = "-n", paramLabel = "SECONDS", description = "Seconds between runs (default 2)")
+    @Option(
+            names = "-n",
+            paramLabel = "SECONDS",
+            converter = SecondsConverter.class,
+            description = "Seconds between runs (default 2)")
     private double intervalSeconds = 2;
 
     @Recorded

@@ -14,6 +14,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Recorded;
+import org.skep.api.command.SecondsConverter;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
@@ -64,8 +65,9 @@ public final class ComposeUp implements ShellCommand, Validatable {
     @Option(
             names = "--wait-timeout",
             paramLabel = "SECONDS",
+            converter = SecondsConverter.class,
             description = "With --detach or --wait, fail after this time; the services are not stopped")
-    private int waitTimeoutSeconds;
+    private double waitTimeoutSeconds;
 
     @Option(names = "--build", description = "Build images even if they exist")
     private boolean build;
@@ -212,7 +214,9 @@ public final class ComposeUp implements ShellCommand, Validatable {
         Set<String> serviceIds = launcher.upDetached(
                 selected,
                 waitForHealth,
-                waitTimeoutSeconds > 0 ? Optional.of(Duration.ofSeconds(waitTimeoutSeconds)) : Optional.empty());
+                waitTimeoutSeconds > 0
+                        ? Optional.of(Duration.ofMillis(Math.round(waitTimeoutSeconds * 1000)))
+                        : Optional.empty());
         if (waitForHealth) {
             new LocalContainers(new ProjectServices(control, loaded.name()), containerEngines)
                     .requireHealthy(serviceIds);
