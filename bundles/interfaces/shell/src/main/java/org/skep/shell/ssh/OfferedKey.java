@@ -10,7 +10,7 @@ import org.apache.sshd.common.config.keys.OpenSshCertificate;
 import org.skep.api.SkepException;
 import org.skep.shell.users.KeyOptions;
 
-/** The key or certificate of a login. MINA checks a certificate's signature, type and validity. */
+/** The key or certificate of a login. MINA checks a certificate's signature. */
 record OfferedKey(String user, PublicKey key, InetAddress client) {
 
     private static final String SOURCE_ADDRESS = "source-address";
@@ -34,6 +34,12 @@ record OfferedKey(String user, PublicKey key, InetAddress client) {
         }
         if (!options.isAuthority()) {
             return Optional.of("the signing key lacks the option 'cert-authority'");
+        }
+        if (certificate.getType() != OpenSshCertificate.Type.USER) {
+            return Optional.of("the certificate is for a host");
+        }
+        if (!OpenSshCertificate.isValidNow(certificate)) {
+            return Optional.of("the certificate has expired, or is not valid yet");
         }
         if (Collections.disjoint(certificate.getPrincipals(), options.principals(user))) {
             return Optional.of("the certificate needs one of the principals " + options.principals(user));

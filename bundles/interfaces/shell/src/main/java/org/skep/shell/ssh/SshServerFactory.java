@@ -1,6 +1,7 @@
 package org.skep.shell.ssh;
 
 import java.net.InetSocketAddress;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,6 +20,8 @@ import org.apache.sshd.common.session.Session;
 import org.apache.sshd.common.session.SessionListener;
 import org.apache.sshd.common.session.helpers.DefaultUnknownChannelReferenceHandler;
 import org.apache.sshd.common.signature.BuiltinSignatures;
+import org.apache.sshd.common.util.buffer.Buffer;
+import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
 import org.apache.sshd.core.CoreModuleProperties;
 import org.apache.sshd.server.ServerBuilder;
 import org.apache.sshd.server.SshServer;
@@ -135,6 +138,22 @@ final class SshServerFactory {
         @Override
         public UserAuthPublicKey createUserAuth(ServerSession session) {
             return new UserAuthPublicKey() {
+                /** MINA refuses an expired certificate before it calls the authenticator, which records the reason. */
+                @Override
+                public Boolean doAuth(Buffer buffer, boolean init) throws Exception {
+                    Buffer request = new ByteArrayBuffer(buffer.getCompactData());
+                    try {
+                        return super.doAuth(buffer, init);
+                    } catch (GeneralSecurityException e) {
+                        // The key follows a flag and the name of its algorithm.
+                        request.getBoolean();
+                        request.getString();
+                        session.getPublickeyAuthenticator()
+                                .authenticate(getUsername(), request.getPublicKey(), session);
+                        throw e;
+                    }
+                }
+
                 @Override
                 protected void verifyCriticalOptions(ServerSession login, OpenSshCertificate certificate) {
                     // OfferedKey checks these options, because MINA refuses a source address without a prefix length.
