@@ -12,7 +12,7 @@ import org.skep.compose.reader.ComposeReader.Joined;
 import picocli.CommandLine.Option;
 
 /** The options that select the Compose files of a stack. */
-@StandardInput(StandardInput.Kind.SCRIPT)
+@StandardInput(StandardInput.Kind.COMPOSE)
 public final class StackFileOptions {
 
     @Recorded

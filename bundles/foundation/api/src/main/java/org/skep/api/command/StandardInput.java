@@ -19,11 +19,13 @@ public @interface StandardInput {
 
     /** The kinds of input. */
     enum Kind {
-        /** A secret, a password or a key. The variable is an error. */
+        /** A secret, a password or a key. An evident variable is an error, and other such text gets a warning. */
         SECRET,
         /** Other text. The variable gets a warning. */
         TEXT,
-        /** Text with its own variables, such as a Compose file. */
-        SCRIPT
+        /** Text with its own variables, such as a batch file. */
+        SCRIPT,
+        /** A Compose file. The shell quotes the values that it inserts into a here-document. */
+        COMPOSE
     }
 }

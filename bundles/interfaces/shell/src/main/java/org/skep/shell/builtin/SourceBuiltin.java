@@ -19,6 +19,7 @@ import org.skep.shell.line.BatchReader;
 import org.skep.shell.line.InlineInput;
 import org.skep.shell.line.ScriptInput;
 import org.skep.shell.line.ShellLine;
+import org.skep.shell.line.VariableFile;
 import org.skep.shell.line.Variables;
 import org.skep.shell.model.EnvFile;
 import org.skep.shell.session.ShellSession;
@@ -116,8 +117,8 @@ final class SourceBuiltin implements Builtin {
                     ShellLine.INVALID, "--var-file and the batch cannot both be standard input", "use --var NAME");
         }
         List<String> all = new ArrayList<>();
-        variableFiles.forEach(name ->
-                all.addAll(EnvFile.parse(name, session.readHidden(name, EnvFile.MAX_SIZE), session::environment)));
+        variableFiles.forEach(name -> all.addAll(
+                VariableFile.parse(name, session.readHidden(name, EnvFile.MAX_SIZE), session.environment())));
         all.addAll(assignments);
         return Variables.parse(all, session.environment());
     }

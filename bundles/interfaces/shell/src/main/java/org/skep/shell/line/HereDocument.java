@@ -1,5 +1,6 @@
 package org.skep.shell.line;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -29,7 +30,10 @@ public record HereDocument(String delimiter, boolean literal, boolean stripsTabs
      *
      * @param start the offset of the first line in the text
      * @param end the offset of the delimiter's line
-     * @param unreplaced see {@link ShellWord}
+     * @param values the positions of the values of variables in the lines
      */
-    public record Body(String text, int start, int end, Optional<String> unreplaced) {}
+    public record Body(String text, int start, int end, Optional<Placeholder> unreplaced, List<Value> values) {}
+
+    /** The offsets of a variable's value. */
+    public record Value(int start, int end) {}
 }

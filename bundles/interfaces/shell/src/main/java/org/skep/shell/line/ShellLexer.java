@@ -158,13 +158,13 @@ final class ShellLexer {
             if (document.endsAt(line)) {
                 String lines = body.toString();
                 return document.literal()
-                        ? new HereDocument.Body(lines, start, lineStart, Optional.empty())
+                        ? new HereDocument.Body(lines, start, lineStart, Optional.empty(), List.of())
                         : new WordBuilder(variables).expandAll(lines).buildBody(start, lineStart);
             }
             body.append(document.unindent(line)).append('\n');
         }
         report(ShellLine.UNCLOSED, "the here-document has no end", "add a line with only " + document.delimiter());
-        return new HereDocument.Body(body.toString(), start, position, Optional.empty());
+        return new HereDocument.Body(body.toString(), start, position, Optional.empty(), List.of());
     }
 
     /**

@@ -9,13 +9,19 @@ import java.util.OptionalInt;
  * @param start the offset of the word's first character in the line
  * @param end the offset after the word's last character
  * @param literal whether the word was written without quotes, escapes and variables
- * @param unreplaced describes the first variable or command substitution that has stayed as text, outside single quotes
  * @param valueStart the offset in the word of the first variable's value
+ * @param bareVariable whether the word is one variable without quotes, optionally after dashes
  */
 public record ShellWord(
-        String text, int start, int end, boolean literal, Optional<String> unreplaced, OptionalInt valueStart) {
+        String text,
+        int start,
+        int end,
+        boolean literal,
+        Optional<Placeholder> unreplaced,
+        OptionalInt valueStart,
+        boolean bareVariable) {
 
     public ShellWord(String text, int start, int end) {
-        this(text, start, end, end - start == text.length(), Optional.empty(), OptionalInt.empty());
+        this(text, start, end, end - start == text.length(), Optional.empty(), OptionalInt.empty(), false);
     }
 }

@@ -1,20 +1,19 @@
 package org.skep.shell.line;
 
-import java.util.Objects;
-import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalInt;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Builds a word or a here-document, and notes the references that other shells would replace. */
 final class WordBuilder {
 
-    private static final Pattern REFERENCE = Pattern.compile("(\\$\\{\\w{1,64}})|\\$[{(A-Za-z_]|`");
+    private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\([^)]{0,1024}\\)");
 
     private final Variables variables;
     private final StringBuilder text = new StringBuilder();
-    private OptionalInt valueStart = OptionalInt.empty();
-    private Optional<String> unreplaced = Optional.empty();
+    private final List<HereDocument.Value> values = new ArrayList<>();
+    private final List<Placeholder.Candidate> candidates = new ArrayList<>();
 
     WordBuilder(Variables variables) {
         this.variables = variables;
@@ -29,16 +28,16 @@ final class WordBuilder {
         char first = source.charAt(position);
         int length = text.length();
         int next = variables.append(source, position, text);
-        if (first == '$' && next > position + 1 && text.length() > length && valueStart.isEmpty()) {
-            valueStart = OptionalInt.of(length);
-        }
-        if (next == position + 1 && unreplaced.isEmpty() && (first == '$' || first == '`')) {
-            Matcher reference = REFERENCE.matcher(source).region(position, source.length());
-            if (reference.lookingAt()) {
-                // Without braces, the characters that follow may be a part of a password.
-                unreplaced =
-                        Optional.of(Objects.requireNonNullElse(reference.group(1), "the text after '" + first + "'"));
-            }
+        if (first == '$' && next > position + 1) {
+            values.add(new HereDocument.Value(length, text.length()));
+        } else if (first == '$' || first == '`') {
+            // A substitution can end in a later word.
+            candidates.add(new Placeholder.Candidate(
+                    length,
+                    SUBSTITUTION
+                            .matcher(source)
+                            .region(position, source.length())
+                            .lookingAt()));
         }
         return next;
     }
@@ -52,11 +51,21 @@ final class WordBuilder {
     }
 
     ShellWord build(String raw, int start) {
+        String word = text.toString();
+        OptionalInt valueStart =
+                values.stream().mapToInt(HereDocument.Value::start).findFirst();
         return new ShellWord(
-                text.toString(), start, start + raw.length(), raw.contentEquals(text), unreplaced, valueStart);
+                word,
+                start,
+                start + raw.length(),
+                raw.equals(word),
+                Placeholder.find(word, candidates),
+                valueStart,
+                raw.matches("-{0,2}\\$\\{\\w+}"));
     }
 
     HereDocument.Body buildBody(int start, int end) {
-        return new HereDocument.Body(text.toString(), start, end, unreplaced);
+        String body = text.toString();
+        return new HereDocument.Body(body, start, end, Placeholder.find(body, candidates), List.copyOf(values));
     }
 }

@@ -10,11 +10,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.command.StandardInput.Kind;
 import org.skep.api.file.IoReasons;
 import org.skep.shell.builtin.Builtin;
 import org.skep.shell.builtin.EchoBuiltin;
 import org.skep.shell.builtin.Interpreter;
 import org.skep.shell.filter.PipeFilter;
+import org.skep.shell.line.HereDocument;
+import org.skep.shell.line.InlineYaml;
 import org.skep.shell.line.LineInput;
 import org.skep.shell.session.ShellSession;
 
@@ -39,7 +42,7 @@ final class PreparedPipeline implements AutoCloseable {
         return stages.stream().map(PreparedStage::recorded).collect(Collectors.joining(" | "));
     }
 
-    private Plan plan(Optional<String> document, ShellSession session) {
+    private Plan plan(Optional<HereDocument.Body> document, ShellSession session) {
         // "... | grep --help" prints grep's help, but "service create --help | grep env" filters the help text.
         Optional<PreparedStage> helpRequest = stages.stream()
                 .skip(1)
@@ -49,7 +52,8 @@ final class PreparedPipeline implements AutoCloseable {
             return new Plan(session, helpRequest, List.of());
         }
         Deque<PreparedStage> rest = new ArrayDeque<>(stages);
-        Optional<String> input = document;
+        Optional<String> input =
+                document.map(body -> stages.get(0).input() == Kind.COMPOSE ? InlineYaml.of(body) : body.text());
         if (stages.size() > 1
                 && stages.get(0).command() instanceof EchoBuiltin echo
                 && !(stages.get(1).command() instanceof PipeFilter)) {
@@ -72,7 +76,8 @@ final class PreparedPipeline implements AutoCloseable {
     }
 
     /** Returns the errors of the command lines that the pipeline would run. */
-    List<String> check(Optional<String> document, ShellSession session, Interpreter shell) throws InterruptedException {
+    List<String> check(Optional<HereDocument.Body> document, ShellSession session, Interpreter shell)
+            throws InterruptedException {
         Plan plan = plan(document, session);
         connect(plan.filters(), session);
         return plan.command().map(PreparedStage::command).orElse(null) instanceof Builtin builtin
@@ -80,7 +85,8 @@ final class PreparedPipeline implements AutoCloseable {
                 : List.of();
     }
 
-    int run(Optional<String> document, ShellSession session, StageRunner runner) throws InterruptedException {
+    int run(Optional<HereDocument.Body> document, ShellSession session, StageRunner runner)
+            throws InterruptedException {
         Plan plan = plan(document, session);
         if (plan.filters().isEmpty()) {
             return runner.run(plan.command().orElseThrow(), plan.session());

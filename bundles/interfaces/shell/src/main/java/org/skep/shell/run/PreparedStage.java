@@ -1,6 +1,7 @@
 package org.skep.shell.run;
 
 import java.util.List;
+import org.skep.api.command.StandardInput.Kind;
 
 /**
  * A command of a pipeline whose arguments have been parsed.
@@ -9,9 +10,11 @@ import java.util.List;
  * @param recorded the command's text for the audit log
  * @param release returns the command's instance
  */
-record PreparedStage(String name, Object command, String recorded, NameSuggestions suggestions, Runnable release) {
+record PreparedStage(
+        String name, Object command, Kind input, String recorded, NameSuggestions suggestions, Runnable release) {
 
     static PreparedStage help(String text) {
-        return new PreparedStage("help", new HelpText(text), "help", new NameSuggestions(List.of()), () -> {});
+        return new PreparedStage(
+                "help", new HelpText(text), Kind.TEXT, "help", new NameSuggestions(List.of()), () -> {});
     }
 }

@@ -124,7 +124,7 @@ public final class Shell implements Interpreter {
         List<String> errors = new ArrayList<>();
         for (Pipeline pipeline : pipelines) {
             try (PreparedPipeline prepared = prepare(pipeline, session)) {
-                errors.addAll(prepared.check(pipeline.input(), session, this));
+                errors.addAll(prepared.check(pipeline.document(), session, this));
             } catch (UsageException e) {
                 errors.add(e.getMessage());
             } catch (SkepException e) {
@@ -192,7 +192,7 @@ public final class Shell implements Interpreter {
             throws InterruptedException {
         try (PreparedPipeline prepared = prepare(pipeline, session)) {
             recorded.accept(prepared.recorded());
-            return prepared.run(pipeline.input(), session, this::execute);
+            return prepared.run(pipeline.document(), session, this::execute);
         }
     }
 
@@ -215,7 +215,7 @@ public final class Shell implements Interpreter {
             for (List<ShellWord> stage : pipeline.stages()) {
                 prepared.add(prepare(SwarmctlCommand.translate(stage, session.atPrompt()), index, session, unreplaced));
             }
-            unreplaced.warnings().forEach(warning -> session.err().print("Warning: " + warning + "\n"));
+            unreplaced.warnings().forEach(warning -> warn(warning, session));
             return prepared;
         } catch (RuntimeException | Error e) {
             prepared.close();
@@ -242,7 +242,7 @@ public final class Shell implements Interpreter {
             CommandLine.ParseResult parsed =
                     ArgumentParser.parse(model, match.get().arguments(words));
             ParsedArguments received = new ParsedArguments(stage, model, parsed);
-            new ValueFlagCheck(received).run();
+            new ValueFlagCheck(received, warning -> warn(warning, session)).run();
             if (lease.command() instanceof WatchBuiltin
                     && received.parameters().size() > 1
                     && stage.stream().anyMatch(word -> word.unreplaced().isPresent())) {
@@ -258,6 +258,7 @@ public final class Shell implements Interpreter {
             return new PreparedStage(
                     entry.name(),
                     command,
+                    UnreplacedTextCheck.inputKind(model),
                     new RecordedCommand(model, parsed).text(),
                     new NameSuggestions(parsed.matchedArgs()),
                     lease::close);
@@ -265,6 +266,10 @@ public final class Shell implements Interpreter {
             lease.close();
             throw e;
         }
+    }
+
+    private static void warn(String warning, ShellSession session) {
+        session.err().print("Warning: " + warning + "\n");
     }
 
     /** Finds unavailable commands too. */

@@ -13,6 +13,7 @@ import org.skep.shell.builtin.EchoBuiltin;
 import org.skep.shell.command.CommandModel;
 import org.skep.shell.line.HereDocument;
 import org.skep.shell.line.Pipeline;
+import org.skep.shell.line.Placeholder;
 import org.skep.shell.line.ShellWord;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,27 +33,37 @@ final class UnreplacedTextCheck {
     private final Set<String> warnings = new LinkedHashSet<>();
 
     /** The reference in the input of the next command. */
-    private Optional<String> inInput;
+    private Optional<Placeholder> inInput;
+
+    /** Whether the input of the next command is blank because of an empty variable. */
+    private boolean emptyInput;
 
     UnreplacedTextCheck(Pipeline pipeline) {
         inInput = pipeline.document().flatMap(HereDocument.Body::unreplaced);
+        emptyInput = pipeline.document()
+                .filter(body -> !body.values().isEmpty() && body.text().matches("\n*"))
+                .isPresent();
     }
 
-    /** @throws UsageException if such text would become a secret */
+    /** @throws UsageException if an evident placeholder or an empty variable would become a secret */
     void check(ParsedArguments command) {
         CommandModel model = command.model();
-        inInput.ifPresent(reference -> report(
-                reference, inputKind(model), "the input of '" + model.spec().name() + "'"));
+        String name = "'" + model.spec().name() + "'";
+        if (emptyInput && inputKind(model) == Kind.SECRET) {
+            throw new UsageException(
+                    "VARIABLE_EMPTY", "the input of " + name + " is an empty variable (set its value)");
+        }
+        inInput.ifPresent(found -> report(found, inputKind(model), "the input of " + name));
         inInput = Optional.empty();
+        emptyInput = model.command() instanceof EchoBuiltin echo
+                && echo.text().matches("\n*")
+                && command.words().stream().anyMatch(word -> word.valueStart().isPresent());
         for (ShellWord word : command.ownWords()) {
-            if (model.command() instanceof EchoBuiltin) {
-                inInput = inInput.or(word::unreplaced);
-            } else {
-                word.unreplaced()
-                        .ifPresent(reference -> report(
-                                reference,
-                                kind(word, command),
-                                "an argument of '" + model.spec().name() + "'"));
+            if (!(model.command() instanceof EchoBuiltin)) {
+                word.unreplaced().ifPresent(found -> report(found, kind(word, command), "an argument of " + name));
+            } else if (inInput.filter(Placeholder::evident).isEmpty()
+                    && word.unreplaced().isPresent()) {
+                inInput = word.unreplaced();
             }
         }
     }
@@ -63,12 +74,12 @@ final class UnreplacedTextCheck {
         return warnings;
     }
 
-    private void report(String reference, Kind kind, String location) {
-        String message = reference + " is not replaced in " + location;
-        if (kind == Kind.SECRET) {
+    private void report(Placeholder found, Kind kind, String location) {
+        String message = found.description() + " is not replaced in " + location;
+        if (kind == Kind.SECRET && found.evident()) {
             throw new UsageException("VARIABLE_NOT_REPLACED", message + ", and would become a secret (" + HINT + ")");
         }
-        if (kind == Kind.TEXT) {
+        if (kind == Kind.SECRET || kind == Kind.TEXT) {
             warnings.add(message + " (" + HINT + ")");
         }
     }
@@ -92,7 +103,7 @@ final class UnreplacedTextCheck {
                         || List.of("--health-cmd", "--format").contains(option.longestName()));
     }
 
-    private static Kind inputKind(CommandModel model) {
+    static Kind inputKind(CommandModel model) {
         return declaredKinds(model.spec())
                 .findFirst()
                 .orElse(model.spec().args().stream().anyMatch(CommandModel::isSecret) ? Kind.SECRET : Kind.TEXT);

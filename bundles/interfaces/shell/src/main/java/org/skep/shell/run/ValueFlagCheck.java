@@ -1,14 +1,15 @@
 package org.skep.shell.run;
 
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.shell.builtin.EchoBuiltin;
 import org.skep.shell.line.ShellWord;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Rejects a variable's value that the parser has read as a flag. */
-record ValueFlagCheck(ParsedArguments command) {
+/** Reports a variable's value that the parser has read as a flag. Only a variable without quotes can supply a flag. */
+record ValueFlagCheck(ParsedArguments command, Consumer<String> warn) {
 
     void run() {
         Map<String, Long> words = count(command.ownWords().stream().map(ShellWord::text));
@@ -19,13 +20,18 @@ record ValueFlagCheck(ParsedArguments command) {
                 .flatMap(argument -> argument.originalStringValues().stream()));
         for (ShellWord word : command.ownWords()) {
             if (mayNameFlag(word) && words.get(word.text()) > values.getOrDefault(word.text(), 0L)) {
-                throw new UsageException(
-                        "VALUE_IS_FLAG",
-                        "the value of a variable cannot be a flag of '"
-                                + command.model().spec().name()
-                                + "' (write --FLAG=${NAME}, or put -- before a value that starts with '-')");
+                report(word);
             }
         }
+    }
+
+    private void report(ShellWord word) {
+        String flag = "a flag of '" + command.model().spec().name()
+                + "' (for a value, write --FLAG=${NAME}, or put -- before the variable)";
+        if (!word.bareVariable()) {
+            throw new UsageException("VALUE_IS_FLAG", "a variable in quotes or within a word cannot be " + flag);
+        }
+        warn.accept("the value of a variable is " + flag);
     }
 
     private boolean mayNameFlag(ShellWord word) {

@@ -218,8 +218,12 @@ class BatchTest {
                 "echo -n ${TOKEN} | swarm join --token -",
                 "echo \"$(pass show hunter2)\" | swarm join --token -",
                 "swarm join --token - <<EOF\n$TOKEN\nEOF",
-                "swarm join --token `pwgen`",
-                "swarm join -ta$hunter2",
+                "swarm join -t$hunter2",
+                "echo -n \"$1\" | swarm join --token -",
+                "echo $(pass show hunter2) | swarm join --token -",
+                "echo a$b ${TOKEN:-hunter2} | swarm join --token -",
+                "swarm join --token - <<EOF\nann:$apr1$a$b\nbob:$hunter2\nEOF",
+                "service create -e URL=postgres://app:$hunter2@db image",
                 "service create -e DB_PASSWORD=$X image",
                 "service create --env=URL=postgres://app:${X}@db image"
             })
@@ -235,7 +239,25 @@ class BatchTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"node promote $NODE", "service create $IMAGE", "size - <<EOF\n${A}\nEOF", "echo `a`"})
+    @ValueSource(strings = {"echo ${V} | swarm join --token -", "swarm join --token - <<EOF\n${V}\nEOF"})
+    void emptyVariableIsNoSecret(String line) throws InterruptedException {
+        assertThat(batch("--var V=", line).err()).contains("is an empty variable");
+        assertThat(session.commands.calls).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "swarm join --token \"pa$word\"",
+                "swarm join --token a`b",
+                "service create -e DB_PASSWORD=ab$cd image",
+                "swarm join --token $ab$cd",
+                "swarm join --token a$(b",
+                "node promote $NODE",
+                "service create $IMAGE",
+                "size - <<EOF\n${A}\nEOF",
+                "echo `a`"
+            })
     void otherUnreplacedTextGetsAWarning(String line) throws InterruptedException {
         assertThat(List.of(batch("", line), batch("--check", line))).allSatisfy(result -> {
             assertThat(result.status()).isZero();
@@ -248,6 +270,7 @@ class BatchTest {
             strings = {
                 "swarm join --token '$A'\\$B${V}5$",
                 "swarm join --token - <<'EOF'\n$A\nEOF",
+                "swarm join --token - <<EOF\nann:$apr1$salt$hash\nbob:$2y$05$Abc\nEOF",
                 "service create image sh -c \"PASSWORD=$A run\"",
                 "node ls --format \"{{$.ID}}{{$a := .ID}}\""
             })
@@ -257,16 +280,36 @@ class BatchTest {
 
     @ParameterizedTest
     @CsvSource({
-        "-d, service create ${V} image",
         "-d, service create \"${V}\" image program -d",
-        "detach, service create --${V} image",
-        "--name=x, service create ${V} image",
-        "--help, node promote ${V}",
-        "-d, watch -c 1 service create ${V} image"
+        "--name, service create ${V}=x image",
+        "-d, watch -c 1 service create \"${V}\" image"
     })
     void valueIsNoFlag(String value, String line) throws InterruptedException {
         assertThat(batch("--var V=" + value, line).err()).contains("cannot be a flag");
         assertThat(session.commands.calls).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-d, ${V}", "detach, --${V}"})
+    void variableWithoutQuotesSuppliesAFlagWithAWarning(String value, String word) throws InterruptedException {
+        assertThat(batch("--var V=" + value, "service create --name a " + word + " image")
+                        .err())
+                .startsWith("Warning: the value of a variable is a flag");
+        assertThat(session.commands.calls).containsExactly("create a 1 replicated true image []");
+    }
+
+    @Test
+    void variableFileHasQuotesAndComments(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("env"), """
+                export A="a \\"b\\" #c" # note
+                B = 'pa$word\\n'
+                C=x#y # note\s
+                D="two
+                lines"
+                E=pa$word
+                """);
+        assertThat(batch("--var-file " + file, "echo ${A},${B},${C},${D},${E}").out())
+                .isEqualTo("a \"b\" #c,pa$word\\n,x#y,two\nlines,pa$word\n");
     }
 
     @Test

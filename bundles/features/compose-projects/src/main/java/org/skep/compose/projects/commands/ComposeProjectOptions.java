@@ -17,7 +17,7 @@ import org.skep.shell.commands.stack.SessionProjectReader;
 import picocli.CommandLine.Option;
 
 /** The Docker Compose options that select a project. The shell also accepts them before the subcommand. */
-@StandardInput(StandardInput.Kind.SCRIPT)
+@StandardInput(StandardInput.Kind.COMPOSE)
 public final class ComposeProjectOptions {
 
     @Recorded

@@ -1,0 +1,178 @@
+package org.skep.shell.line;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.MappingStartEvent;
+import org.snakeyaml.engine.v2.events.NodeEvent;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+
+/**
+ * Inserts the values of variables into a Compose file, so that neither YAML nor Compose's interpolation changes a value.
+ * The file is parsed with a marker in place of each value, and each scalar with a marker is written again in quotes.
+ */
+public final class InlineYaml {
+
+    /** These values have no special meaning, and keep their type, such as a number. */
+    private static final Pattern PLAIN = Pattern.compile("(?!(?i:null)$)\\w[\\w./@+=-]*");
+
+    private static final Pattern COLLECTION = Pattern.compile("\\[.*]|\\{.*}");
+
+    /** The entries of these keys are always text, although a password or JSON can look like a collection. */
+    private static final Set<String> TEXT_ENTRIES =
+            Set.of("environment", "labels", "args", "options", "driver_opts", "sysctls", "annotations");
+
+    private final String prefix = "v" + UUID.randomUUID().toString().substring(0, 8);
+    private final Pattern marker = Pattern.compile(prefix + "x(\\d+)x");
+    private final List<String> values = new ArrayList<>();
+    private final Deque<Parent> parents = new ArrayDeque<>();
+
+    /** A collection whose entries are being read. */
+    private static final class Parent {
+        final String name;
+        final boolean isMapping;
+        int nodes;
+        String key = "";
+
+        Parent(String name, boolean isMapping) {
+            this.name = name;
+            this.isMapping = isMapping;
+        }
+
+        boolean expectsKey() {
+            return isMapping && nodes % 2 == 0;
+        }
+    }
+
+    private InlineYaml() {}
+
+    /** A variable can also supply whole lines of YAML. The file is then invalid with a marker in their place. */
+    public static String of(HereDocument.Body body) {
+        return new InlineYaml()
+                .insert(body, value -> false)
+                .or(() -> new InlineYaml().insert(body, value -> isWholeLine(body.text(), value)))
+                .orElse(body.text());
+    }
+
+    private static boolean isWholeLine(String text, HereDocument.Value value) {
+        int start = value.start();
+        while (start > 0 && text.charAt(start - 1) == ' ') {
+            start--;
+        }
+        return (start == 0 || text.charAt(start - 1) == '\n') && text.startsWith("\n", value.end());
+    }
+
+    private Optional<String> insert(HereDocument.Body body, Predicate<HereDocument.Value> isYaml) {
+        StringBuilder marked = new StringBuilder();
+        int copied = 0;
+        for (HereDocument.Value value : body.values()) {
+            String text = body.text().substring(value.start(), value.end());
+            if (!PLAIN.matcher(text).matches() && !isYaml.test(value)) {
+                marked.append(body.text(), copied, value.start()).append(prefix + "x" + values.size() + "x");
+                values.add(text);
+                copied = value.end();
+            }
+        }
+        marked.append(body.text(), copied, body.text().length());
+        try {
+            return values.isEmpty() ? Optional.empty() : rewrite(marked.toString());
+        } catch (YamlEngineException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<String> rewrite(String marked) {
+        // The parser counts code points.
+        int[] source = marked.codePoints().toArray();
+        StringBuilder result = new StringBuilder();
+        int copied = 0;
+        LoadSettings settings =
+                LoadSettings.builder().setCodePointLimit(Integer.MAX_VALUE).build();
+        for (Event event : new Parse(settings).parseString(marked)) {
+            if (event instanceof ScalarEvent scalar && scalar.getValue().contains(prefix)) {
+                if (parents.isEmpty() || scalar.isPlain() && isOnlyLines(scalar)) {
+                    return Optional.empty();
+                }
+                int start = scalar.getStartMark().orElseThrow().getIndex();
+                int end = scalar.getEndMark().orElseThrow().getIndex();
+                result.append(new String(source, copied, start - copied))
+                        .append(write(scalar))
+                        // Messages name line numbers.
+                        .append(new String(source, start, end - start).replaceAll("[^\n]", ""));
+                copied = end;
+            }
+            track(event);
+        }
+        return Optional.of(result + new String(source, copied, source.length - copied));
+    }
+
+    /** Whether the scalar is one variable whose value has the entries of a block collection. */
+    private boolean isOnlyLines(ScalarEvent scalar) {
+        return marker.matcher(scalar.getValue()).matches()
+                && !takesText()
+                && fill(scalar.getValue(), text -> text).matches("(?s)\\s*(- |[\\w.-]+:\\s).*")
+                && !parents.peek().key.matches("command|entrypoint|test");
+    }
+
+    private boolean takesText() {
+        return TEXT_ENTRIES.contains(parents.peek().name) || parents.peek().key.equals("content");
+    }
+
+    private String write(ScalarEvent scalar) {
+        // Compose does not interpolate keys.
+        boolean isKey = parents.peek().expectsKey();
+        String text = fill(scalar.getValue(), value -> isKey ? value : value.replace("$", "$$"));
+        boolean staysPlain = scalar.isPlain()
+                && marker.matcher(scalar.getValue()).matches()
+                && !takesText()
+                && (text.isEmpty() || COLLECTION.matcher(text).matches());
+        return scalar.getAnchor().map(anchor -> "&" + anchor + " ").orElse("")
+                + scalar.getTag()
+                        .map(tag -> tag.startsWith("!") ? tag + " " : "")
+                        .orElse("")
+                + (staysPlain ? text : quote(text));
+    }
+
+    private String fill(String text, UnaryOperator<String> escape) {
+        return marker.matcher(text)
+                .replaceAll(
+                        found -> Matcher.quoteReplacement(escape.apply(values.get(Integer.parseInt(found.group(1))))));
+    }
+
+    private static String quote(String text) {
+        StringBuilder quoted = new StringBuilder("\"");
+        text.codePoints()
+                .forEach(c -> quoted.append(
+                        c < ' ' || c > '~' || c == '"' || c == '\\' ? "\\U%08x".formatted(c) : Character.toString(c)));
+        return quoted + "\"";
+    }
+
+    private void track(Event event) {
+        Parent parent = parents.peek();
+        if (parent != null && event instanceof NodeEvent) {
+            if (parent.expectsKey()) {
+                parent.key = event instanceof ScalarEvent key ? key.getValue() : "";
+            }
+            parent.nodes++;
+        }
+        if (event instanceof CollectionStartEvent) {
+            parents.push(new Parent(parent == null ? "" : parent.key, event instanceof MappingStartEvent));
+        } else if (event instanceof CollectionEndEvent) {
+            parents.pop();
+        }
+    }
+}
