@@ -80,6 +80,7 @@ public final class Services extends ObjectReader<Service> {
                 .setId(id)
                 .setVersion(Version.newBuilder().setIndex(version))
                 .setRevision(revision.orElse(0))
+                .setForce(true)
                 .setBy(by);
     }
 

@@ -75,17 +75,16 @@ public record Stacks(LeaderStub api) {
      * @throws org.skep.api.SkepException {@code NO_SUCH_REVISION}
      */
     public List<StackChange> rollback(String stack, OptionalLong revision, Requester by) {
-        return rollback(stack, revision, by, /* dryRun= */ false, /* force= */ false);
+        return rollback(stack, revision, by, /* dryRun= */ false);
     }
 
     /** @param dryRun true to return the changes without making them */
-    public List<StackChange> rollback(
-            String stack, OptionalLong revision, Requester by, boolean dryRun, boolean force) {
+    public List<StackChange> rollback(String stack, OptionalLong revision, Requester by, boolean dryRun) {
         RollbackStackRequest request = RollbackStackRequest.newBuilder()
                 .setStack(stack)
                 .setRevision(revision.orElse(0))
                 .setDryRun(dryRun)
-                .setForce(force)
+                .setForce(true)
                 .setBy(by)
                 .build();
         return api.list(leader -> leader.rollbackStack(request), StackChangeList::getChangesList);

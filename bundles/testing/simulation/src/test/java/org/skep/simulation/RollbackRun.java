@@ -182,18 +182,18 @@ final class RollbackRun {
         }
         Map<String, String> before = serving();
         int logged = world.log.size();
-        boolean accepted = world.run("stack rollback -d app").succeeded();
+        var result = world.run("stack rollback -d app");
         settle();
-        updatedLater.forEach(name -> world.require(
-                Objects.equals(before.get(name), serving().get(name)),
-                "a rollback without a flag keeps later updates",
-                name));
-        if (!accepted) {
-            world.require(!updatedLater.isEmpty(), "only a later update prevents a rollback", "app");
-            if (world.violations.isEmpty()) {
-                world.run("stack rollback -d --force app");
-                covered.add("--force");
-                settle();
+        world.require(result.succeeded(), "a rollback requires no flag", "app");
+        for (String name : updatedLater) {
+            if (!Objects.equals(before.get(name), serving().get(name))) {
+                covered.add("later update");
+                world.require(
+                        result.output()
+                                .lines()
+                                .anyMatch(line -> line.contains("a later update") && line.contains(name)),
+                        "a rollback names the later updates that it undoes",
+                        name);
             }
         }
         world.require(

@@ -12,6 +12,6 @@ class RollbackRunTest {
     @Test
     void rollbacksReturnToWhatWasServing() throws IOException {
         RollbackRun.SEEDS.check(30).ifPresent(covered -> assertThat(covered)
-                .contains("rollback", "automatic rollback", "--force"));
+                .contains("rollback", "automatic rollback", "later update"));
     }
 }

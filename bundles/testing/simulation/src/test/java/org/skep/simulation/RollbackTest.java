@@ -148,9 +148,7 @@ class RollbackTest {
         deploy("", file.replace("TAG", "good1"));
         deploy("--rollback-on-failure", file.replace("TAG", "good2"));
         run("service update --no-resolve-image --image app:hotfix app_api");
-        assertThat(world.run("stack rollback app").output()).contains("a later update of service app_api", "--force");
-        assertThat(run("stack rollback --force --dry-run app"))
-                .contains("app:hotfix -> app:good1", "undoes a later update");
+        assertThat(run("stack rollback --dry-run app")).contains("app:hotfix -> app:good1", "undoes a later update");
         run("service rollback app_web");
         assertThat(images("api")).containsExactly("app:hotfix");
     }
@@ -175,10 +173,9 @@ class RollbackTest {
         world.run(Clients.ADMIN, "secret update key -", "new");
         world.time.advance(30);
         long index = world.view().index();
-        assertThat(world.run("service rollback web").output()).contains("replaced content of secret key", "--force");
-        assertThat(run("service rollback --force --dry-run web")).contains("earlier version of secret key");
+        assertThat(run("service rollback --dry-run web")).contains("earlier version of secret key");
         assertThat(world.view().index()).isEqualTo(index);
-        assertThat(run("service rollback --to 1 web")).contains("earlier version of secret key");
+        assertThat(run("service rollback web")).contains("earlier version of secret key");
         assertThat(run("service rollback web")).doesNotContain("earlier version");
     }
 
@@ -239,12 +236,12 @@ class RollbackTest {
     }
 
     @Test
-    void rollbackRemovesNoServiceThatALaterImageMayNeed() {
+    void rollbackNamesAServiceThatALaterImageMayNeed() {
         deploy("", "web: {image: 'app:good1'}");
         deploy("", "web: {image: 'app:good1'}, cache: {image: cache}");
         run("service update --no-resolve-image --image app:good3 app_web");
-        assertThat(world.run("stack rollback app").output()).contains("app_cache", "--force");
-        assertThat(images("cache")).hasSize(1);
+        assertThat(run("stack rollback app")).contains("removes service app_cache, which a later update may need");
+        assertThat(world.services()).hasSize(1);
     }
 
     @Test

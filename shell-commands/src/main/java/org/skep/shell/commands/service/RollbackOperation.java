@@ -9,17 +9,34 @@ import org.skep.control.Services;
 import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 import org.skep.protocol.control.RollbackServiceRequest;
+import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.field.SpecChanges;
 
 /** Rolls a service back to an earlier spec. */
-record RollbackOperation(Control control, Session session, boolean force, boolean dryRun) {
+record RollbackOperation(Control control, Session session, boolean dryRun) {
+
+    /** A user who rolls back after the rotation of a secret may mean the update before the rotation. */
+    void confirmEarlierSecrets(String reference) throws InterruptedException {
+        if (session.atPrompt() && !dryRun) {
+            Service current = control.services().get(reference);
+            List<String> secrets = Services.earlierSecrets(current.getSpec(), current.getPreviousSpec());
+            if (!secrets.isEmpty()) {
+                new Confirmation(session)
+                        .requireAtPrompt(
+                                "The rollback replaces the current content of secret " + String.join(", ", secrets));
+            }
+        }
+    }
 
     /** @param revision the revision number; empty for the spec before the last update */
     Service run(String reference, OptionalLong revision) {
         Service current = control.services().get(reference);
+        if (revision.equals(OptionalLong.of(current.getRevision()))) {
+            session.err().println("Service " + Names.of(current) + " is already at that revision.");
+            return current;
+        }
         RollbackServiceRequest request = Services.rollbackRequest(
                         current.getId(), current.getMeta().getVersion().getIndex(), revision, Requesters.of(session))
-                .setForce(force)
                 .build();
         Service restored = control.services().rollback(request, dryRun);
         PrintStream report = dryRun ? session.out() : session.err();

@@ -48,7 +48,7 @@ public final class ServiceRollback implements ShellCommand {
     @Option(names = "--dry-run", description = "Show the changes without applying them")
     private boolean dryRun;
 
-    @Option(names = "--force", description = "Roll back even if that undoes the rotation of a secret")
+    @Option(names = "--force", description = "Do not ask before undoing the rotation of a secret")
     private boolean force;
 
     @Mixin
@@ -72,8 +72,11 @@ public final class ServiceRollback implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         OptionalLong target = revision == null ? OptionalLong.empty() : OptionalLong.of(revision);
-        Service service =
-                ConflictRetry.run(() -> new RollbackOperation(control, session, force, dryRun).run(reference, target));
+        RollbackOperation operation = new RollbackOperation(control, session, dryRun);
+        if (!force && revision == null) {
+            operation.confirmEarlierSecrets(reference);
+        }
+        Service service = ConflictRetry.run(() -> operation.run(reference, target));
         if (dryRun) {
             return Outcome.done();
         }

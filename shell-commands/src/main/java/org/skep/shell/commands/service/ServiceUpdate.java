@@ -110,6 +110,9 @@ public final class ServiceUpdate implements ShellCommand, DynamicFlags, Validata
     @Override
     public Outcome run(Session session) throws InterruptedException {
         ParsedFlags flags = new ParsedFlags(command);
+        if (rollback) {
+            new RollbackOperation(control, session, /* dryRun= */ false).confirmEarlierSecrets(reference);
+        }
         Service service = ConflictRetry.run(() -> update(flags, session));
         for (DeployListener listener : listeners) {
             listener.afterDeploy(List.of(service.getSpec()), session);
@@ -123,8 +126,7 @@ public final class ServiceUpdate implements ShellCommand, DynamicFlags, Validata
 
     private Service update(ParsedFlags flags, Session session) {
         if (rollback) {
-            return new RollbackOperation(control, session, /* force= */ false, /* dryRun= */ false)
-                    .run(reference, OptionalLong.empty());
+            return new RollbackOperation(control, session, /* dryRun= */ false).run(reference, OptionalLong.empty());
         }
         Service current = control.services().get(reference);
         ServiceFields.checkUpdate(flags, current.getSpec());

@@ -3,6 +3,7 @@ package org.skep.shell.commands.stack;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -17,6 +18,7 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.stack.StackChange;
+import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.completion.StackNames;
 import org.skep.shell.commands.service.Requesters;
 import org.skep.shell.commands.service.RevisionConverter;
@@ -48,7 +50,7 @@ public final class StackRollback implements ShellCommand {
     @Option(names = "--dry-run", description = "Show the changes without applying them")
     private boolean dryRun;
 
-    @Option(names = "--force", description = "Also undo the updates of services that completed after the release")
+    @Option(names = "--force", description = "Do not ask before undoing a later update")
     private boolean force;
 
     @Mixin
@@ -70,7 +72,10 @@ public final class StackRollback implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         OptionalLong target = revision == null ? OptionalLong.empty() : OptionalLong.of(revision);
-        List<StackChange> changes = control.stacks().rollback(stack, target, Requesters.of(session), dryRun, force);
+        if (session.atPrompt() && !dryRun && !force && revision == null) {
+            confirmWarnings(session);
+        }
+        List<StackChange> changes = control.stacks().rollback(stack, target, Requesters.of(session), dryRun);
         StackChanges.warnAboutRestoredSecrets(changes, session);
         if (dryRun) {
             StackChanges.printWarnings(changes, session);
@@ -83,5 +88,19 @@ public final class StackRollback implements ShellCommand {
         return StackChanges.printAndWait(
                 stack, changes, waitOptions, session, quiet -> new ReleaseWaiter(control, clock, session, stack)
                         .awaitRollback(changes, quiet));
+    }
+
+    private void confirmWarnings(Session session) throws InterruptedException {
+        String warnings =
+                control
+                        .stacks()
+                        .rollback(stack, OptionalLong.empty(), Requesters.of(session), /* dryRun= */ true)
+                        .stream()
+                        .map(StackChange::getWarning)
+                        .filter(warning -> !warning.isEmpty())
+                        .collect(Collectors.joining("; "));
+        if (!warnings.isEmpty()) {
+            new Confirmation(session).requireAtPrompt(warnings);
+        }
     }
 }

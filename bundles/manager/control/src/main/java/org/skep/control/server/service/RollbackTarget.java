@@ -1,11 +1,7 @@
 package org.skep.control.server.service;
 
-import java.util.List;
 import java.util.function.UnaryOperator;
-import org.skep.api.SkepException;
-import org.skep.control.Services;
 import org.skep.control.server.content.ContentKind;
-import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.UpdateStatus;
@@ -47,18 +43,6 @@ public final class RollbackTarget {
     private static boolean isRotation(ServiceSpec from, ServiceSpec to) {
         return !ServiceSpecUpdater.tasksDiffer(
                 ContentKind.SECRET.withVersions(from, any -> ""), ContentKind.SECRET.withVersions(to, any -> ""));
-    }
-
-    /** A user who rolls back after a rotation usually means the update before the rotation. */
-    static void requireNoCompletedRotation(View view, Service service, ServiceSpec restored) {
-        List<String> secrets = Services.earlierSecrets(service.getSpec(), restored);
-        if (!secrets.isEmpty() && isRotation(service.getSpec(), restored) && !isPending(view, service)) {
-            throw SkepException.state(
-                    "LATER_CHANGE",
-                    "the rollback of service " + Names.of(service) + " would bring back the replaced content of secret "
-                            + String.join(", ", secrets),
-                    "use \"skep service rollback\" with --force or --to");
-        }
     }
 
     public static boolean isPending(View view, Service service) {

@@ -241,9 +241,6 @@ public final class ServiceOperations implements ControlMethods {
             Revision target = target(tx, service, revision);
             ServiceSpec spec = ServiceResolver.resolve(target.getSpec(), target.getSpec(), tx);
             serviceWriter.check(id, service.getSpec(), spec, tx);
-            if (revision.isEmpty() && !request.getForce()) {
-                RollbackTarget.requireNoCompletedRotation(tx, service, spec);
-            }
             return serviceWriter.rollback(
                     tx, service, OnDemandJobs.withoutUnintendedRun(service.getSpec(), spec), target, request.getBy());
         });

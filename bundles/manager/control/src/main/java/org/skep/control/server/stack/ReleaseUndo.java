@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.skep.api.SkepException;
 import org.skep.control.server.authz.HostAccessPolicy;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
@@ -34,7 +33,6 @@ import org.skep.store.View;
 final class ReleaseUndo {
     /** What to do with a service whose later update conflicts with the rollback. */
     enum LaterUpdates {
-        REFUSE,
         KEEP,
         UNDO
     }
@@ -215,7 +213,7 @@ final class ReleaseUndo {
                         ? SpecMerge.carry(oldTasks, released, current)
                         : current;
         if (!(before.get(key) instanceof ServiceSpec old)) {
-            if (!StackObjects.settingsDiffer(released, changed) && !(hasLaterImage && later == LaterUpdates.REFUSE)
+            if (!StackObjects.settingsDiffer(released, changed) && !(hasLaterImage && later == LaterUpdates.UNDO)
                     || mayOverwrite(key, later, plan)) {
                 plan.removed().add(key);
             }
@@ -245,20 +243,13 @@ final class ReleaseUndo {
     }
 
     private boolean mayOverwrite(Key key, LaterUpdates later, Plan plan) {
-        if (later == LaterUpdates.REFUSE) {
-            throw SkepException.state(
-                    "LATER_CHANGE",
-                    before.containsKey(key)
-                            ? "the rollback would undo a later update of service " + key.name()
-                            : "the rollback would remove service " + key.name() + ", which a later update may need",
-                    "use \"service rollback\" to undo only that update, or add --force or --to");
-        }
+        String warning = before.containsKey(key)
+                ? "the rollback undoes a later update of service " + key.name()
+                : "the rollback removes service " + key.name() + ", which a later update may need";
         plan.notes()
                 .add(
                         later == LaterUpdates.UNDO
-                                ? StackChange.newBuilder()
-                                        .setWarning("the rollback undoes a later update of service " + key.name())
-                                        .build()
+                                ? StackChange.newBuilder().setWarning(warning).build()
                                 : key.note("keeps a later update"));
         return later == LaterUpdates.UNDO;
     }

@@ -111,7 +111,7 @@ public final class StackOperations implements ControlMethods {
                 StackOperations::toChunk);
         api.addList(
                 ControlGrpc.getRollbackStackMethod(),
-                call -> rollback(call.getStack(), call.getRevision(), call.getForce(), call.getBy(), call.getDryRun()),
+                call -> rollback(call.getStack(), call.getRevision(), call.getBy(), call.getDryRun()),
                 StackOperations::toChunk);
         api.addList(ControlGrpc.getRemoveStackMethod(), call -> remove(call.getReference()), StackOperations::toChunk);
         api.addList(
@@ -263,11 +263,7 @@ public final class StackOperations implements ControlMethods {
 
     /** @param number 0 for the previous revision */
     public List<StackChange> rollback(String stack, long number, Requester by, boolean dryRun) {
-        return rollback(stack, number, /* force= */ false, by, dryRun);
-    }
-
-    private List<StackChange> rollback(String stack, long number, boolean force, Requester by, boolean dryRun) {
-        LaterUpdates later = force || number != 0 ? LaterUpdates.UNDO : LaterUpdates.REFUSE;
+        LaterUpdates later = LaterUpdates.UNDO;
         if (!dryRun) {
             RollbackPlan plan = RollbackPlan.of(store.unfilteredView(), stack, number, later);
             if (removesServices(stack, plan.written(), plan.removed()::contains)) {
