@@ -17,6 +17,7 @@ import org.skep.control.access.Permission;
 import org.skep.docker.api.http.ApiCall;
 import org.skep.docker.api.http.DisconnectWatcher;
 import org.skep.docker.api.http.ErrorResponse;
+import org.skep.docker.api.http.IgnoredFields;
 import org.skep.docker.api.swarm.LogEndpoints;
 import org.skep.docker.json.JsonReader;
 import org.skep.docker.json.JsonValue;
@@ -137,7 +138,7 @@ final class RemoteTaskHandler {
         }
         // Docker reads detach keys only from a terminal.
         if (flag(json, "Tty") && flag(json, "AttachStdin")) {
-            json.refuse("DetachKeys");
+            IgnoredFields.log("exec in a task", json, "DetachKeys");
         }
         ExecStart start = ExecStart.newBuilder()
                 .setTaskId(task.getId())

@@ -12,6 +12,7 @@ import org.skep.api.network.ContainerNetworks;
 import org.skep.control.NetworkDescriptions;
 import org.skep.docker.api.http.ApiCall;
 import org.skep.docker.api.http.ApiRouter;
+import org.skep.docker.api.http.IgnoredFields;
 import org.skep.docker.json.Form;
 import org.skep.docker.json.JsonValue;
 import org.skep.docker.json.NetworkTree;
@@ -43,8 +44,14 @@ public record NetworkAttachmentEndpoints(NetworkEndpoints networks) {
                     "create the network with --attachable to connect standalone containers");
         }
         JsonValue json = call.body();
-        Stream.of("IPAMConfig.LinkLocalIPs", "Links", "MacAddress", "DriverOpts", "GwPriority")
-                .forEach(field -> json.refuse("EndpointConfig." + field));
+        // The engine also ignores MacAddress, which clients copy from an inspection.
+        IgnoredFields.log(
+                "network connect",
+                json,
+                "EndpointConfig.IPAMConfig.LinkLocalIPs",
+                "EndpointConfig.Links",
+                "EndpointConfig.DriverOpts",
+                "EndpointConfig.GwPriority");
         containerNetworks.connect(
                 NetworkDescriptions.of(network),
                 NetworkTree.driver(network),

@@ -20,6 +20,7 @@ import org.skep.docker.api.http.ApiCall;
 import org.skep.docker.api.http.ApiRouter;
 import org.skep.docker.api.http.ErrorResponse;
 import org.skep.docker.api.http.Filters;
+import org.skep.docker.api.http.IgnoredFields;
 import org.skep.docker.api.http.LocalEngineClient;
 import org.skep.docker.api.http.ReadHandlers;
 import org.skep.docker.api.http.Timestamps;
@@ -188,7 +189,7 @@ public record NetworkEndpoints(
         String driver = json.get("Driver").map(JsonValue::text).orElse("");
         String scope = json.get("Scope").map(JsonValue::text).orElse("");
         if (driver.equals("overlay") && !List.of("", SWARM, "global").contains(scope)) {
-            throw json.get("Scope").orElseThrow().wrong("is not a scope of an overlay network");
+            IgnoredFields.log("creating an overlay network", json, "Scope");
         }
         if (driver.equals("overlay") || scope.equals(SWARM)) {
             StringBuilder warning = new StringBuilder();

@@ -13,6 +13,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.skep.api.SkepException;
 import org.skep.control.Control;
+import org.skep.control.Services;
 import org.skep.docker.api.http.ApiCall;
 import org.skep.docker.api.http.ApiRouter;
 import org.skep.docker.api.http.Filters;
@@ -169,11 +170,14 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
                 throw SkepException.user(
                         "INVALID_ARGUMENT", "invalid value '" + rollback.get() + "' for rollback", "previous or none");
             }
-            control.services().rollback(service.getId(), version, OptionalLong.empty(), call.requester());
+            Service restored =
+                    control.services().rollback(service.getId(), version, OptionalLong.empty(), call.requester());
+            Services.earlierSecrets(service.getSpec(), restored.getSpec())
+                    .forEach(name -> warnings.add("The service returns to an earlier version of secret " + name));
         } else {
             ServiceSpec spec = new RegistryAuthHeader(control)
                     .apply(call, ExtensionFieldMerger.merge(service.getSpec(), requested, call.version()));
-            ServiceSpec kept = RedeployedReplicas.keepManagedCount(service, spec);
+            ServiceSpec kept = RedeployedReplicas.keepManagedCount(service, spec, json);
             UpdateServiceRequest request = UpdateServiceRequest.newBuilder()
                     .setId(service.getId())
                     .setVersion(Version.newBuilder().setIndex(version))

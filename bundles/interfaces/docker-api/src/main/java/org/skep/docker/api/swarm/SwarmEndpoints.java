@@ -7,8 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.node.Endpoint;
@@ -17,21 +15,17 @@ import org.skep.control.Control;
 import org.skep.control.SwarmLifecycle;
 import org.skep.docker.api.http.ApiCall;
 import org.skep.docker.api.http.ApiRouter;
+import org.skep.docker.api.http.IgnoredFields;
 import org.skep.docker.json.ClusterTree;
 import org.skep.docker.json.Form;
 import org.skep.docker.json.JsonValue;
 import org.skep.protocol.Cluster;
-import org.skep.protocol.ClusterDefaults;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeSpec;
-import org.skep.protocol.RaftConfig;
 
 /** Handles {@code /swarm}: cluster settings, and this node's membership. */
 public record SwarmEndpoints(Control control, SwarmLifecycle swarm) {
-
-    /** The Docker CLI sends this size without a flag. */
-    private static final int DEFAULT_SUBNET_SIZE = 24;
 
     private static final String SPEC = "Spec";
 
@@ -71,59 +65,33 @@ public record SwarmEndpoints(Control control, SwarmLifecycle swarm) {
                 json.get("ForceNewCluster").map(JsonValue::flag).orElse(false);
         SwarmLifecycle.Creation creation = toInitRequest(json, addresses);
         if (forceNewCluster && swarm.membership().state() != SwarmLifecycle.State.INACTIVE) {
-            requireNoSettings(json, creation);
-            call.respond(swarm.forceNewCluster(addresses));
+            IgnoredFields.log(
+                    "ForceNewCluster",
+                    json,
+                    "Availability",
+                    "DefaultAddrPool",
+                    "DataPathPort",
+                    "Spec.Labels",
+                    "Spec.Orchestration",
+                    "Spec.Raft",
+                    "Spec.Dispatcher",
+                    "Spec.CAConfig",
+                    "Spec.TaskDefaults");
+            String nodeId = swarm.forceNewCluster(addresses);
+            if (creation.spec().getEncryptionConfig().getAutoLockManagers()) {
+                enableAutolock();
+            }
+            call.respond(nodeId);
         } else {
             call.respond(swarm.init(creation));
         }
     }
 
-    private static void requireNoSettings(JsonValue json, SwarmLifecycle.Creation creation) {
-        Stream.of(
-                        "AutoLockManagers",
-                        "Availability",
-                        "DefaultAddrPool",
-                        "DataPathPort",
-                        "Spec.Labels",
-                        "Spec.Raft",
-                        "Spec.Dispatcher",
-                        "Spec.CAConfig",
-                        "Spec.TaskDefaults",
-                        "Spec.EncryptionConfig")
-                .filter(path -> json.at(path).filter(value -> !value.isEmpty()).isPresent())
-                .findFirst()
-                .or(() -> Optional.of("Spec.Orchestration")
-                        .filter(path -> creation.spec().hasOrchestration()))
-                .or(() -> json.get("SubnetSize")
-                        .filter(size -> !size.isEmpty() && size.count() != DEFAULT_SUBNET_SIZE)
-                        .map(size -> "SubnetSize"))
-                .ifPresent(path -> {
-                    throw SkepException.user(
-                            "INVALID_ARGUMENT",
-                            "ForceNewCluster keeps the settings of the swarm, and cannot be combined with " + path,
-                            "force the new cluster first, then run \"swarm update\" or \"node update\"");
-                });
-    }
-
-    /** Clients send the current settings back, so only a change is refused. */
-    private static void requireSupported(RaftConfig requested, RaftConfig current) {
-        RaftConfig defaults =
-                ClusterDefaults.fill(ClusterSpec.getDefaultInstance()).getRaft();
-        Map.<String, Function<RaftConfig, Long>>of(
-                        "KeepOldSnapshots",
-                        RaftConfig::getKeepOldSnapshots,
-                        "LogEntriesForSlowFollowers",
-                        RaftConfig::getLogEntriesForSlowFollowers)
-                .forEach((name, field) -> {
-                    if (!List.of(0L, field.apply(defaults), field.apply(current))
-                            .contains(field.apply(requested))) {
-                        throw SkepException.user(
-                                ErrorCodes.NOT_SUPPORTED,
-                                "Raft." + name + " cannot be changed to " + field.apply(requested)
-                                        + ": Skep has no such setting",
-                                "omit the field");
-                    }
-                });
+    private void enableAutolock() {
+        Cluster cluster = control.clusters().get();
+        ClusterSpec.Builder spec = cluster.getSpec().toBuilder();
+        spec.getEncryptionConfigBuilder().setAutoLockManagers(true);
+        control.clusters().update(cluster.getMeta().getVersion().getIndex(), spec.build());
     }
 
     private static SwarmLifecycle.Creation toInitRequest(JsonValue json, SwarmLifecycle.Addresses addresses) {
@@ -135,7 +103,6 @@ public record SwarmEndpoints(Control control, SwarmLifecycle swarm) {
                     "initialize the swarm, then run \"swarm ca --rotate --ca-cert FILE --ca-key FILE\"");
         }
         ClusterSpec.Builder spec = ClusterTree.spec(specJson).toBuilder();
-        requireSupported(spec.getRaft(), RaftConfig.getDefaultInstance());
         if (json.get("AutoLockManagers").map(JsonValue::flag).orElse(false)) {
             spec.getEncryptionConfigBuilder().setAutoLockManagers(true);
         }
@@ -198,7 +165,6 @@ public record SwarmEndpoints(Control control, SwarmLifecycle swarm) {
         Clusters clusters = control.clusters();
         Cluster current = clusters.get();
         ClusterSpec spec = ClusterTree.spec(json, current.getSpec());
-        requireSupported(spec.getRaft(), current.getSpec().getRaft());
         if (rotateUnlockKey && !spec.getEncryptionConfig().getAutoLockManagers()) {
             // Check this before the update, which would otherwise turn autolock off and only then fail to rotate the
             // key.

@@ -2,8 +2,10 @@ package org.skep.docker.api.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.skep.control.Stacks;
+import org.skep.docker.json.JsonValue;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 
@@ -22,9 +24,14 @@ class RedeployedReplicasTest {
     }
 
     private static long replicasAfterUpdate(long replicas, String... labels) {
+        return replicasAfterUpdate(Map.of(), replicas, labels);
+    }
+
+    private static long replicasAfterUpdate(Map<String, Object> json, long replicas, String... labels) {
         Service.Builder service = Service.newBuilder().setSpec(spec(5, OPTION, Stacks.LABEL));
         service.getManagedReplicasBuilder().setOptionLabel(OPTION).setDeclared(2);
-        ServiceSpec updated = RedeployedReplicas.keepManagedCount(service.build(), spec(replicas, labels));
+        ServiceSpec updated =
+                RedeployedReplicas.keepManagedCount(service.build(), spec(replicas, labels), JsonValue.of(json));
         return updated.getReplicated().getReplicas();
     }
 
@@ -46,5 +53,11 @@ class RedeployedReplicasTest {
     @Test
     void appliesTheCountOutsideAStack() {
         assertThat(replicasAfterUpdate(2, OPTION)).isEqualTo(2);
+    }
+
+    @Test
+    void scalesToTheCountOfTheFile() {
+        Map<String, Object> inspected = Map.of("TaskTemplate", Map.of("Runtime", "container"));
+        assertThat(replicasAfterUpdate(inspected, 2, OPTION, Stacks.LABEL)).isEqualTo(2);
     }
 }

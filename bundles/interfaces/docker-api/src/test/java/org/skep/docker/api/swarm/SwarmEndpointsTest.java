@@ -87,10 +87,14 @@ class SwarmEndpointsTest {
     }
 
     @Test
-    void forcedClusterAppliesOrRefusesSettings() throws Exception {
+    void forcedClusterAppliesAutolock() throws Exception {
         String request = "{\"ForceNewCluster\":true,\"SubnetSize\":24,\"AutoLockManagers\":%s}";
         post("/swarm/init", request.formatted(false));
-        assertThatThrownBy(() -> post("/swarm/init", request.formatted(true))).hasMessageContaining("AutoLockManagers");
+        assertThat(cluster.getSpec().getEncryptionConfig().getAutoLockManagers())
+                .isFalse();
+        post("/swarm/init", request.formatted("true,\"DataPathPort\":4790"));
+        assertThat(cluster.getSpec().getEncryptionConfig().getAutoLockManagers())
+                .isTrue();
 
         state = SwarmLifecycle.State.INACTIVE;
         post("/swarm/init", request.formatted(true));
@@ -100,9 +104,11 @@ class SwarmEndpointsTest {
     }
 
     @Test
-    void refusesRaftSettingsWithoutEffect() {
-        assertThatThrownBy(() -> post("/swarm/update?version=1", "{\"Raft\":{\"KeepOldSnapshots\":3}}"))
-                .hasMessageContaining("KeepOldSnapshots");
+    void acceptsRaftSettingsWithoutEffect() throws Exception {
+        post("/swarm/update?version=1", "{\"Raft\":{\"KeepOldSnapshots\":3}}");
+        post("/swarm/init", "{\"Spec\":{\"Raft\":{\"LogEntriesForSlowFollowers\":1200}}}");
+
+        assertThat(created).hasSize(1);
     }
 
     @Test
