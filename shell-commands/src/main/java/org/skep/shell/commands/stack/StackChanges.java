@@ -107,6 +107,10 @@ public final class StackChanges {
             return "job " + change.getName() + " has no schedule any more, so only \"service run\" starts the job;"
                     + " to run the job with each change, set the label skep.on-demand=false";
         }
+        if (OnDemandJobs.losesSchedule(change.getBefore(), change.getAfter())) {
+            return "job " + change.getName() + " has no schedule any more, and now runs continuously, as a service;"
+                    + " to keep it a job, set x-skep.on-demand to true";
+        }
         return OnDemandJobs.isSuspended(change.getBefore()) && !OnDemandJobs.isSuspended(change.getAfter())
                 ? "the schedule of job " + change.getName() + " was suspended, and is resumed; to keep it suspended,"
                         + " set x-skep.schedule.suspend"

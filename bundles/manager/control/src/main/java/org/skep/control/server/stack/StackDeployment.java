@@ -444,13 +444,6 @@ public final class StackDeployment {
                     newTasks || onlyContent && retried);
             return new WrittenService(service.getId(), existing, resolved);
         }
-        // In a Compose file, the schedule also sets the mode.
-        if (mode != Mode.ROLLBACK && OnDemandJobs.losesSchedule(before, resolved)) {
-            throw SkepException.user(
-                    "SCHEDULE_REMOVED",
-                    "without its schedule, the job would run continuously, as a service",
-                    "set x-skep.on-demand to true, or remove the job with \"service rm\" first");
-        }
         // A service cannot change its mode, so the service is recreated.
         existing.ifPresent(service -> ServiceWriter.remove(tx, service));
         Service service = serviceWriter.create(tx, Ids.random(), resolved, by);

@@ -1,7 +1,6 @@
 package org.skep.control.server.stack;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.control.server.ManagerFixture.assertRefused;
 import static org.skep.control.testing.Users.ANN;
 
@@ -709,7 +708,6 @@ class StackOperationsTest {
         deploy(job(Map.of()));
         assertThat(OnDemandJobs.isOnDemand(web().getSpec())).isTrue();
         assertThat(deploy(job(Map.of()))).isEmpty();
-        assertRefused("SCHEDULE_REMOVED", "would run continuously", () -> deploy(shop()));
 
         deploy(job(Map.of("skep.on-demand", "false")));
         assertThat(OnDemandJobs.isOnDemand(web().getSpec())).isFalse();
@@ -723,10 +721,10 @@ class StackOperationsTest {
     }
 
     @Test
-    void jobThatLosesItsScheduleDoesNotBecomeAService() {
+    void fileWithoutScheduleAndModeDeploysAService() {
         deploy(job(Map.of("skep.schedule", "@daily")));
 
-        assertThatThrownBy(() -> deploy(shop())).hasMessageContaining("would run continuously");
-        assertThat(web().getSpec().hasReplicatedJob()).isTrue();
+        deploy(shop());
+        assertThat(web().getSpec().hasReplicated()).isTrue();
     }
 }
