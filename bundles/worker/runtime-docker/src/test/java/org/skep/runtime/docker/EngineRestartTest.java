@@ -114,6 +114,31 @@ class EngineRestartTest {
         }
     }
 
+    @Test
+    void trustsAnExitLongBeforeTheEngineHasStoppedAnotherContainer() throws Exception {
+        try (PrivateEngine engine = new PrivateEngine();
+                Driver driver = new Driver(engine)) {
+            TaskDescription interrupted = driver.runUnobserved();
+            TaskDescription finished = driver.runUnobserved();
+            driver.client.killContainerCmd(finished.name()).withSignal("USR1").exec();
+            driver.client.waitContainerCmd(finished.name()).start().awaitStatusCode();
+            Instant later = Instant.now()
+                    .plus(interrupted.container().stopGracePeriod())
+                    .plusSeconds(6);
+            eventually("a shutdown would have stopped both containers", () -> Instant.now()
+                    .isAfter(later));
+            engine.stop();
+            engine.start();
+
+            for (TaskDescription task : List.of(interrupted, finished)) {
+                TaskController adopted = driver.runtime.controller(task);
+                driver.tasks.add(adopted);
+                assertThat(adopted.adopt()).isTrue();
+                assertThat(exit(adopted)).isEqualTo(new TaskExit(0, "", task.equals(interrupted)));
+            }
+        }
+    }
+
     private static TaskExit exit(TaskController task) throws Exception {
         return task.exited().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }

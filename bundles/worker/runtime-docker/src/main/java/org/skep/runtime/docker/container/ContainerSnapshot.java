@@ -1,12 +1,14 @@
 package org.skep.runtime.docker.container;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.skep.api.network.PredefinedNetworks;
 import org.skep.api.runtime.PublishedPort;
@@ -60,6 +62,13 @@ record ContainerSnapshot(JsonNode inspected) {
     /** Empty for the default signal. */
     String stopSignal() {
         return inspected.at("/Config/StopSignal").asText("");
+    }
+
+    /** The grace period of a stop; empty if the period is unlimited or the container is missing. */
+    Optional<Duration> stopTimeout() {
+        return Optional.of(
+                        Duration.ofSeconds(inspected.at("/Config/StopTimeout").asLong(10)))
+                .filter(timeout -> !timeout.isNegative() && inspected.has("Id"));
     }
 
     boolean hasMounted(String source) {

@@ -1,9 +1,12 @@
 package org.skep.runtime.docker.container;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Event;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
@@ -20,6 +23,8 @@ import org.skep.runtime.docker.client.EngineGateway;
 record PastEvents(EngineGateway engine) {
     private static final int KEPT_EVENTS = 256;
     private static final long TIMEOUT_SECONDS = 5;
+    private static final int UNOBSERVED_EXIT = 255;
+    private static final Duration SHUTDOWN_MARGIN = Duration.ofSeconds(5);
 
     /** Returns the container's remaining events, or empty if the engine may have lost them in a restart. */
     Optional<List<Event>> of(ContainerSnapshot container) {
@@ -55,14 +60,42 @@ record PastEvents(EngineGateway engine) {
                 : Optional.of(own);
     }
 
+    /**
+     * Whether the engine was not shutting down when the container ended. An engine that shuts down stops all containers
+     * together, so none of them runs longer than its grace period after the first has ended.
+     */
+    boolean engineRanAfter(ContainerSnapshot ended) {
+        for (JsonNode listed : get("/containers/json", Map.of("all", "true"))) {
+            ContainerSnapshot other =
+                    new ContainerSnapshot(get("/containers/" + listed.path("Id").asText() + "/json", Map.of()));
+            Optional<Duration> gracePeriod = other.stopTimeout();
+            Instant lastSeen = other.hasEnded() ? other.endedAt() : Instant.now();
+            // The engine records a later end for a container that has crashed with the engine or the host.
+            if (gracePeriod.isPresent()
+                    && !other.neverRan()
+                    && other.exitCode() != UNOBSERVED_EXIT
+                    && other.startedAt().isBefore(ended.endedAt())
+                    && lastSeen.isAfter(ended.endedAt().plus(gracePeriod.get()).plus(SHUTDOWN_MARGIN))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private JsonNode get(String path, Map<String, String> query) {
+        try {
+            return engine.callUninterruptibly(client -> engine.raw().get(path, query));
+        } catch (DockerException e) {
+            return MissingNode.getInstance();
+        }
+    }
+
     /** The engine creates its default bridge network at each start, unless that network is turned off. */
     private boolean hasRunSince(Instant time) {
         try {
-            String created = engine.callUninterruptibly(client -> engine.raw().get("/networks/bridge", Map.of()))
-                    .path("Created")
-                    .asText();
+            String created = get("/networks/bridge", Map.of()).path("Created").asText();
             return OffsetDateTime.parse(created).toInstant().isBefore(time);
-        } catch (DockerException | DateTimeParseException e) {
+        } catch (DateTimeParseException e) {
             return false;
         }
     }

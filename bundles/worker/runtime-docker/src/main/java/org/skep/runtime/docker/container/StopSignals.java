@@ -53,7 +53,11 @@ final class StopSignals {
 
     /** Reads the signals from before this daemon run. An engine that shuts down sends signals, and loses those events. */
     void recover(PastEvents events, ContainerSnapshot ended) {
-        events.of(ended).ifPresentOrElse(this::recordAll, () -> lastBySignal.put(TERM, ended.endedAt()));
+        events.of(ended).ifPresentOrElse(this::recordAll, () -> {
+            if (!events.engineRanAfter(ended)) {
+                lastBySignal.put(TERM, ended.endedAt());
+            }
+        });
     }
 
     /** A signal was not the cause if the program ran much longer than its grace period afterwards. */
