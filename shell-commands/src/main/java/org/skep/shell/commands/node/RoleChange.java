@@ -53,8 +53,7 @@ public final class RoleChange {
                 : NodeRoles.isDemotionUnconfirmed(node) && node.getStatus().getState() != NodeStatus.State.DOWN;
     }
 
-    /** Changes the role of each node, and continues after failures. A node that already has the role is an error, and an
-     * unfinished change to the role is awaited. */
+    /** Changes the role of each node, and continues after failures. An unfinished change to the role is awaited. */
     Outcome run(Control control, List<String> references, NodeRoleArgument role, boolean force, Session session)
             throws InterruptedException {
         Node self = control.nodes().get("self");
@@ -71,7 +70,7 @@ public final class RoleChange {
             int managers = control.clusters().managers().getManagersCount();
             Node before = control.nodes().get(reference);
             if (before.getSpec().getDesiredRole() == role.role() && !isInProgress(before)) {
-                throw SkepException.state("ROLE_UNCHANGED", "node " + reference + " is already a " + role, "");
+                return Outcome.text("Node " + reference + " is already a " + role + ".");
             }
             NodeEdits.update(control, before.getId(), force, spec -> spec.setDesiredRole(role.role()));
             if (detach.isSet()) {

@@ -62,7 +62,7 @@ public final class SwarmUnlock implements ShellCommand, Validatable {
             throw SkepException.state(ErrorCodes.NOT_IN_SWARM, "this node is not part of a swarm", "");
         }
         if (state != SwarmLifecycle.State.LOCKED) {
-            throw SkepException.state(ErrorCodes.NOT_LOCKED, "this node is not locked", "");
+            return Outcome.text("This node is not locked.");
         }
         swarm.unlock(session.secret("Enter unlock key: "));
         return Outcome.done();

@@ -169,14 +169,14 @@ class NodeCommandsTest {
                 .isEqualTo("""
                         Node host2 promoted to a manager in the swarm.
                         Node host10 promoted to a manager in the swarm.
-                        Error: no such node: nope
-                        Error: node host1 is already a manager""");
+                        Node host1 is already a manager.
+                        Error: no such node: nope""");
         assertThat(session.stderr()).contains("host2: is a manager. ");
         assertThat(desired(2)).isEqualTo(NodeRole.NODE_ROLE_MANAGER);
         assertThat(CommandRunner.print(CommandRunner.run(new NodeDemote(control), session, "host2")))
                 .isEqualTo("Manager host2 demoted in the swarm.");
         assertThat(CommandRunner.print(CommandRunner.run(new NodeDemote(control), session, "host2")))
-                .isEqualTo("Error: node host2 is already a worker");
+                .isEqualTo("Node host2 is already a worker.");
         CommandRunner.run(new NodeUpdate(control), session, "--role", "manager", "host2");
         assertThat(desired(2)).isEqualTo(NodeRole.NODE_ROLE_MANAGER);
     }

@@ -225,8 +225,8 @@ class SwarmCommandsTest {
                 .hasMessage("this node is not part of a swarm");
         CommandRunner.run(new SwarmUnlock(swarm.locked()), session.typing("SWMKEY-1-x"));
         assertThat(swarm.unlockedWith).isEqualTo("SWMKEY-1-x");
-        assertThatThrownBy(() -> CommandRunner.run(new SwarmUnlock(swarm), session))
-                .hasMessage("this node is not locked");
+        assertThat(CommandRunner.print(CommandRunner.run(new SwarmUnlock(swarm), session)))
+                .isEqualTo("This node is not locked.");
         assertThatThrownBy(() -> CommandRunner.run(new SwarmUnlock(swarm), session, "SWMKEY-1-x"))
                 .isInstanceOf(ParameterException.class)
                 .hasMessageStartingWith("the unlock key is not accepted as an argument");

@@ -74,6 +74,9 @@ public final class VolumeMoveCommand implements ShellCommand {
         }
         List<Volume> group =
                 control.leader().call(leader -> leader.moveVolume(request)).getVolumesList();
+        if (group.isEmpty()) {
+            return Outcome.text("Volume " + reference + " is already on node " + node + ".");
+        }
         List<String> names = group.stream().map(Names::of).toList();
         if (!detach.isSet()) {
             timeout.await("the move of volume " + reference, "volume ls", () -> new VolumeMoveProgress(control, session)

@@ -77,7 +77,7 @@ public final class VolumeMoveOperations implements ControlMethods {
         });
     }
 
-    /** Returns the volume and the volumes that must move with it, each with the queued move. */
+    /** Returns the volume and the volumes that must move with it, each with the queued move; empty if the volume is on the destination. */
     private static List<Volume> queue(View view, Volume volume, Node destination) {
         String name = Names.of(volume);
         VolumeMoveValidator.requireTracked(volume);
@@ -85,7 +85,7 @@ public final class VolumeMoveOperations implements ControlMethods {
         VolumeUse use = new VolumeUse(view);
         VolumeLocation source = source(volume, use);
         if (source.getNodeId().equals(destination.getId())) {
-            throw VolumeMoveValidator.refused("volume " + name + " is already on node " + Names.of(destination), "");
+            return List.of();
         }
         VolumeMoveValidator.requireReady(view.nodes()
                 .get(source.getNodeId())

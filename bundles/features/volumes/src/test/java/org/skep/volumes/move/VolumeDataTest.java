@@ -281,7 +281,7 @@ class VolumeDataTest {
         assertRefused("VOLUME_UNCHANGED", "no node has current data", () -> swarm.moves.move("data", "host-b"));
         swarm.searched();
         assertRefused("NOT_FOUND", "no such node: nosuch", () -> swarm.moves.move("data", "nosuch"));
-        assertRefused("VOLUME_UNCHANGED", "already on node host-a", () -> swarm.moves.move("data", "host-a"));
+        assertThat(swarm.moves.move("data", "host-a")).isEmpty();
         try (VolumeLease lease = VolumeLease.acquire(swarm.store, swarm.volume().getId(), "backup")) {
             lease.keepAlive();
             assertRefused("VOLUME_BUSY", "a backup is in progress", () -> swarm.moves.move("data", "host-b"));
