@@ -39,6 +39,10 @@ record JarDownload(URI url, int maxBytes, Duration timeout) {
             if (tooLarge.isDone()) {
                 throw failure("the file has more than " + maxBytes + " bytes");
             }
+            if (response.get().statusCode() == 401) {
+                throw failure(
+                        "the server requires a login, which Skep cannot send", "download the file, and pass the file");
+            }
             if (response.get().statusCode() != 200) {
                 throw failure(
                         "the server responded with status " + response.get().statusCode());
@@ -57,10 +61,11 @@ record JarDownload(URI url, int maxBytes, Duration timeout) {
     }
 
     private SkepException failure(String cause) {
+        return failure(cause, "check the address from this manager, or pass a file");
+    }
+
+    private SkepException failure(String cause, String hint) {
         return SkepException.external(
-                "DOWNLOAD_FAILED",
-                "cannot download " + JarSource.name(url.toString()) + ": " + cause,
-                "check the address from this manager, or pass a file",
-                null);
+                "DOWNLOAD_FAILED", "cannot download " + JarSource.name(url.toString()) + ": " + cause, hint, null);
     }
 }

@@ -90,9 +90,14 @@ final class JarSource {
 
     private static String artifactUrl(String location, MavenRepository repository) {
         Matcher parts = COORDINATES.matcher(location);
-        if (!parts.matches() || location.endsWith("-SNAPSHOT")) {
+        if (!parts.matches()) {
+            // The location may contain a login.
             throw invalid(
-                    "'" + location + "' is not a released Maven artifact", "use mvn:GROUP/ARTIFACT/VERSION, or a URL");
+                    "a Maven location must be mvn:GROUP/ARTIFACT/VERSION, without a repository, a type or a classifier",
+                    "pass the URL of the jar, or a file");
+        }
+        if (parts.group(3).matches("LATEST|RELEASE|.*-SNAPSHOT")) {
+            throw invalid("'" + location + "' is not a released Maven artifact", "name a released version, or a URL");
         }
         URI base = repository
                 .url()
