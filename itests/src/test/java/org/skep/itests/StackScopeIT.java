@@ -425,9 +425,8 @@ class StackScopeIT {
                                 "",
                                 "service create -d --name grpc --replicas 0 --no-resolve-image --route other-" + route
                                         + " busybox")))
-                .allSatisfy(result -> assertThat(output(result))
-                        .startsWith("status 0")
-                        .contains("seems to have DES hashes"));
+                .allSatisfy(result ->
+                        assertThat(output(result)).startsWith("status 0").contains("seems to have DES hashes"));
         node.skep("service rm grpc; stack rm mine-grpc").expectSuccess();
     }
 

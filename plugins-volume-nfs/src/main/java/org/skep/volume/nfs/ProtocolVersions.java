@@ -1,6 +1,5 @@
 package org.skep.volume.nfs;
 
-import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.LoggerFactory;
 
 /**
  * The protocol versions of the volumes that were mounted when the driver started. A later mount uses the same version,
@@ -31,7 +31,8 @@ record ProtocolVersions(Path root) {
             }
         } catch (IOException e) {
             // The driver must also start on a full disk.
-            LoggerFactory.getLogger(ProtocolVersions.class).warn("cannot record the NFS versions in {}: {}", root, e.toString());
+            LoggerFactory.getLogger(ProtocolVersions.class)
+                    .warn("cannot record the NFS versions in {}: {}", root, e.toString());
         }
     }
 

@@ -1,11 +1,11 @@
 package org.skep.volume.nfs;
 
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.skep.api.mount.Mounter;
 import org.skep.api.mount.Origin;

@@ -1,8 +1,8 @@
 package org.skep.ingress.proxy;
 
-import java.nio.charset.StandardCharsets;
-import java.io.InputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -115,7 +115,8 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
 
     private String global(String socket) throws IOException {
         // Without noreuseport, HAProxy would silently share a port with another HAProxy.
-        String common = """
+        String common =
+                """
                 global
                     stats socket unix@%s mode 600 level admin expose-fd listeners
                     noreuseport

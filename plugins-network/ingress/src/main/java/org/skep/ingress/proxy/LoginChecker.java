@@ -1,7 +1,6 @@
 package org.skep.ingress.proxy;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;

@@ -1,9 +1,9 @@
 package org.skep.ingress.proxy;
 
-import java.util.SortedSet;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import org.skep.ingress.traffic.LogReceiver;
 
 /**

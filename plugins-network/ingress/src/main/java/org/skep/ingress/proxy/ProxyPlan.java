@@ -1,12 +1,12 @@
 package org.skep.ingress.proxy;
 
-import java.util.TreeSet;
-import java.util.SortedSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.certificate.SharedCertificates;
 import org.skep.ingress.route.ProxySettings;

@@ -1,7 +1,7 @@
 package org.skep.api.runtime;
 
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Information about a runtime and its host.

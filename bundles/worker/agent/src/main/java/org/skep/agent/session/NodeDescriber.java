@@ -144,8 +144,10 @@ public final class NodeDescriber {
             runtime.ifPresent(this::queryLocalImages);
         }
         RuntimeInfo info = lastKnown();
-        EngineDescription.Builder engine =
-                EngineDescription.newBuilder().setEngineVersion(info.version()).putAllLabels(info.labels()).putAllLabels(config.labels());
+        EngineDescription.Builder engine = EngineDescription.newBuilder()
+                .setEngineVersion(info.version())
+                .putAllLabels(info.labels())
+                .putAllLabels(config.labels());
         runtime.ifPresent(present -> engine.addPlugins(plugin("Runtime", present.name())));
         addAll(
                 engine,
