@@ -12,7 +12,12 @@ import org.skep.api.network.PredefinedNetworks;
  * The bridge network driver. Containers on the same bridge resolve each other by name and are isolated from other
  * bridges.
  */
-@Component(property = {"skep.driver=bridge", NetworkDriver.ISOLATED + "=true"})
+@Component(
+        property = {
+            "skep.driver=bridge",
+            NetworkDriver.ISOLATED + "=true",
+            NetworkDriver.HOST_OPTIONS + "=com.docker.network.bridge.name"
+        })
 public final class BridgeDriver implements NetworkDriver {
 
     private final EngineNetworks engine;

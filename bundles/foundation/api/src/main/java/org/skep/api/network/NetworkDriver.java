@@ -24,6 +24,12 @@ public interface NetworkDriver {
     String ISOLATED = "skep.network.isolated";
 
     /**
+     * An optional service property: the comma-separated options that select an interface of the host. Restricted
+     * operators cannot create networks with these options.
+     */
+    String HOST_OPTIONS = "skep.network.host-options";
+
+    /**
      * Validates a network before it is created.
      *
      * @throws org.skep.api.SkepException if the network is invalid; the message should name the problem and the valid

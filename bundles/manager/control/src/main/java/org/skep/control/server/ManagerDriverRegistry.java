@@ -2,8 +2,10 @@ package org.skep.control.server;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
@@ -26,7 +28,7 @@ public final class ManagerDriverRegistry {
 
     private final DriverTable<VolumeDriver> volumeDrivers = new DriverTable<>();
     private final DriverTable<NetworkDriver> networkDrivers = new DriverTable<>();
-    private final Map<NetworkDriver, Isolation> isolation = new ConcurrentHashMap<>();
+    private final Map<NetworkDriver, Map<String, Object>> networkProperties = new ConcurrentHashMap<>();
     private final List<HostNetworking> hostNetworkingServices = new CopyOnWriteArrayList<>();
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -40,23 +42,25 @@ public final class ManagerDriverRegistry {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void bindNetwork(NetworkDriver driver, Map<String, Object> properties) {
-        isolation.put(
-                driver,
-                switch (String.valueOf(properties.get(NetworkDriver.ISOLATED))) {
-                    case "true" -> Isolation.ISOLATED;
-                    case "false" -> Isolation.HOST_ACCESS;
-                    default -> Isolation.UNDECLARED;
-                });
+        networkProperties.put(driver, properties);
         networkDrivers.add(driver, properties);
     }
 
     void unbindNetwork(NetworkDriver driver) {
         networkDrivers.remove(driver);
-        isolation.remove(driver);
+        networkProperties.remove(driver);
     }
 
-    public Isolation isolation(NetworkDriver driver) {
-        return isolation.getOrDefault(driver, Isolation.UNDECLARED);
+    public Isolation isolation(NetworkDriver driver, Set<String> options) {
+        Map<String, Object> properties = networkProperties.getOrDefault(driver, Map.of());
+        String[] hostOptions =
+                String.valueOf(properties.get(NetworkDriver.HOST_OPTIONS)).split(",");
+        return switch (String.valueOf(properties.get(NetworkDriver.ISOLATED))) {
+            case "true" ->
+                Stream.of(hostOptions).anyMatch(options::contains) ? Isolation.UNDECLARED : Isolation.ISOLATED;
+            case "false" -> Isolation.HOST_ACCESS;
+            default -> Isolation.UNDECLARED;
+        };
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)

@@ -462,10 +462,11 @@ class AuthorizationTest extends AuthorizationTestBase {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, ''", "false, FORBIDDEN", "'', FORBIDDEN"})
-    void restrictedOperatorCreatesOnlyNetworksWhoseDriverDeclaresIsolation(String isolates, String outcome)
-            throws InterruptedException {
-        Map<String, Object> properties = new HashMap<>(Map.of("skep.driver", "plugin"));
+    @CsvSource({"true, mtu, ''", "true, parent, FORBIDDEN", "false, mtu, FORBIDDEN", "'', mtu, FORBIDDEN"})
+    void restrictedOperatorCreatesOnlyNetworksWhoseDriverDeclaresIsolation(
+            String isolates, String option, String outcome) throws InterruptedException {
+        Map<String, Object> properties =
+                new HashMap<>(Map.of("skep.driver", "plugin", "skep.network.host-options", "name,parent"));
         if (!isolates.isEmpty()) {
             properties.put("skep.network.isolated", isolates);
         }
@@ -475,7 +476,8 @@ class AuthorizationTest extends AuthorizationTestBase {
         assertThat(outcome(Role.OPERATOR, control -> control.leader()
                         .call(leader -> leader.createNetwork(NetworkSpec.newBuilder()
                                 .setAnnotations(named("net"))
-                                .setDriverConfig(Driver.newBuilder().setName("plugin"))
+                                .setDriverConfig(
+                                        Driver.newBuilder().setName("plugin").putOptions(option, "1"))
                                 .build()))))
                 .isEqualTo(outcome);
     }

@@ -84,7 +84,8 @@ public final class NetworkOperations implements ControlMethods {
         NetworkDriver driver = drivers.network(spec.getDriverConfig().getName());
         NetworkValidator.checkScope(spec, driver.spansSwarm());
         Network network = newNetwork(spec, driver.spansSwarm()).toBuilder()
-                .setIsolation(drivers.isolation(driver))
+                .setIsolation(drivers.isolation(
+                        driver, spec.getDriverConfig().getOptionsMap().keySet()))
                 .build();
         driver.validate(NetworkDescriptions.of(network));
         return network;
