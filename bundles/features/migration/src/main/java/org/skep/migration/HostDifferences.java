@@ -12,8 +12,16 @@ record HostDifferences(SwarmModeState source, SwarmModeNode node, Findings findi
     private static final Pattern BY_DESTINATION = Pattern.compile(
             " (--dports?|-d|-o|--dst-range|--match-set) | -[jg] (?!(ACCEPT|DROP|REJECT|RETURN|LOG|SKEP)( |$))");
 
+    /** Matches a rule that may restrict the outgoing traffic of tasks. */
+    private static final Pattern BY_SOURCE =
+            Pattern.compile(" -i docker_gwbridge |^(?!.* -i ).*[^!] -s (10|172|192\\.168)\\..* -j (DROP|REJECT)");
+
     /** @param rules the listing of the chain DOCKER-USER; empty if unknown */
     void checkFirewall(List<String> rules) {
+        rules.stream()
+                .filter(BY_SOURCE.asPredicate())
+                .forEach(rule -> findings.warn(describe(rule) + "; Skep's tasks send from their overlay addresses, and"
+                        + " not through docker_gwbridge, so add a rule for those subnets first"));
         if (source.migratedServices().stream()
                 .allMatch(service -> list(service.spec(), "EndpointSpec.Ports").isEmpty())) {
             return;
@@ -23,11 +31,11 @@ record HostDifferences(SwarmModeState source, SwarmModeNode node, Findings findi
         if (rules.isEmpty()) {
             findings.warn("node " + node.hostname() + " has not reported its firewall rules in DOCKER-USER" + effect);
         }
-        rules.stream()
-                .filter(BY_DESTINATION.asPredicate())
-                .findFirst()
-                .ifPresent(rule ->
-                        findings.warn("node " + node.hostname() + " has the firewall rule \"" + rule + "\"" + effect));
+        rules.stream().filter(BY_DESTINATION.asPredicate()).forEach(rule -> findings.warn(describe(rule) + effect));
+    }
+
+    private String describe(String rule) {
+        return "node " + node.hostname() + " has the firewall rule \"" + rule + "\"";
     }
 
     void checkSelinux(JsonValue info) {

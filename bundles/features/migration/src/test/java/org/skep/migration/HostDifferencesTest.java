@@ -29,11 +29,14 @@ class HostDifferencesTest {
     @CsvSource({
         "-p tcp -m tcp --dport 9001 -j DROP, true",
         "-o docker_gwbridge -j DROP, true",
+        "-i docker_gwbridge -j DROP, true",
+        "-s 172.18.0.0/16 -j DROP, true",
+        "-i eth0 -s 192.0.2.0/24 -j DROP, false",
         "-j ufw-user-forward, true",
         "-i eth0 -p tcp -m conntrack --ctorigdstport 9001 -j DROP, false",
         "-j RETURN, false"
     })
-    void warnsAboutRulesThatDependOnTheDestination(String rule, boolean warns) {
+    void warnsAboutRulesThatMatchOtherPackets(String rule, boolean warns) {
         differences.checkFirewall(List.of("-N DOCKER-USER", "-A DOCKER-USER " + rule));
 
         assertThat(output().contains("node host1 has the firewall rule")).isEqualTo(warns);

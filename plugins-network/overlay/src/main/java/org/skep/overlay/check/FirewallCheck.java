@@ -86,6 +86,11 @@ public final class FirewallCheck implements HostCheck {
 
     private static List<Finding> check(OperatorRules rules, NetworkMap map) {
         List<Finding> findings = new ArrayList<>();
+        rules.findGatewayBridgeRules()
+                .forEach(rule -> findings.add(Finding.warning(
+                        "the firewall rule \"" + rule + "\" does not apply to Skep's tasks",
+                        "Tasks do not use docker_gwbridge, so their traffic may be unrestricted.",
+                        "Match the subnets of the overlay networks instead.")));
         map.networks().values().stream()
                 .flatMap(network -> OverlayNetwork.of(network).stream())
                 .filter(overlay -> !overlay.ingress())

@@ -88,6 +88,13 @@ record OperatorRules(List<String> listing) {
                 .findFirst();
     }
 
+    /** Returns the rules for the bridge through which the tasks of swarm mode reach other addresses. */
+    List<String> findGatewayBridgeRules() {
+        return reachableRules(USER_CHAIN)
+                .filter(rule -> rule.contains(" docker_gwbridge "))
+                .toList();
+    }
+
     /** iptables permits no cycle of jumps. */
     private Stream<String> reachableRules(String chain) {
         return rules(chain).stream().flatMap(rule -> Stream.concat(Stream.of(rule), reachableRules(target(rule))));
