@@ -247,8 +247,12 @@ class MountRulesTest {
         assertThat(hostsOf("db")).containsExactly("host1");
     }
 
-    @Test
-    void taskDoesNotReturnToItsOutdatedDirectory() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void taskDoesNotReturnToItsOutdatedDirectory(boolean createdByUser) {
+        if (createdByUser) {
+            first.open("/srv/db");
+        }
         start(db("db", "volumes: ['/srv/db:/files']"));
         first.write("/srv/db", first.open("/srv/db").with("row"));
         second.write("/srv/db", first.open("/srv/db"));

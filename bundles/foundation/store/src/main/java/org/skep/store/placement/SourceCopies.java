@@ -48,7 +48,7 @@ public record SourceCopies(View view, MountSearch search, Task task) {
     }
 
     /**
-     * Returns for whom Skep has created a directory whose files are not the task's data. With constraints that exclude
+     * Returns who has written to a directory whose files are not the task's data. With constraints that exclude
      * the previous node, the user has chosen the directory of another node.
      */
     private Optional<String> findOtherUser(MountSource source, String nodeId) {
@@ -65,7 +65,7 @@ public record SourceCopies(View view, MountSearch search, Task task) {
         return paths(nodeId).hasOnlyOtherWriters(source, task)
                 ? Optional.of("another service")
                 : Optional.of("earlier tasks")
-                        .filter(any -> paths(nodeId).isCreatedFor(source, task)
+                        .filter(any -> paths(nodeId).isWrittenBy(source, task)
                                 && new VolumeUse(view).isSingleSlot(task, Mount.getDefaultInstance()));
     }
 
@@ -132,7 +132,7 @@ public record SourceCopies(View view, MountSearch search, Task task) {
         return switch (search.state(source, node.getId())) {
             case PATH_PRESENT ->
                 findOtherUser(source, node.getId())
-                        .map(user -> created + " for " + user
+                        .map(user -> " (there is a directory on node " + Names.of(node) + " for " + user
                                 + "; to use that directory, select the node with a constraint)")
                         .stream();
             case PATH_EMPTY ->

@@ -84,10 +84,10 @@ public record NodePaths(View view, Node node) {
                 && atOrBelow(source).anyMatch(path -> path.getOrigin() != Origin.EXISTED && path.getWritersCount() > 0);
     }
 
-    /** Returns whether Skep has created the directory, and the task's service has written to it. */
-    public boolean isCreatedFor(MountSource source, Task task) {
+    /** Returns whether the task's service has written to the directory since the upgrade that records its origin. */
+    public boolean isWrittenBy(MountSource source, Task task) {
         return find(source)
-                .filter(path -> path.getOrigin() == Origin.CREATED && path.containsWriters(serviceName(task)))
+                .filter(path -> path.getOrigin() != Origin.UNKNOWN && path.containsWriters(serviceName(task)))
                 .isPresent();
     }
 
