@@ -65,9 +65,9 @@ record PastEvents(EngineGateway engine) {
      * together, so none of them runs longer than its grace period after the first has ended.
      */
     boolean engineRanAfter(ContainerSnapshot ended) {
-        for (JsonNode listed : get("/containers/json", Map.of("all", "true"))) {
+        for (JsonNode listed : get("/containers/json?all=1")) {
             ContainerSnapshot other =
-                    new ContainerSnapshot(get("/containers/" + listed.path("Id").asText() + "/json", Map.of()));
+                    new ContainerSnapshot(get("/containers/" + listed.path("Id").asText() + "/json"));
             Optional<Duration> gracePeriod = other.stopTimeout();
             Instant lastSeen = other.hasEnded() ? other.endedAt() : Instant.now();
             // The engine records a later end for a container that has crashed with the engine or the host.
@@ -82,9 +82,9 @@ record PastEvents(EngineGateway engine) {
         return false;
     }
 
-    private JsonNode get(String path, Map<String, String> query) {
+    private JsonNode get(String path) {
         try {
-            return engine.callUninterruptibly(client -> engine.raw().get(path, query));
+            return engine.callUninterruptibly(client -> engine.raw().get(path, Map.of()));
         } catch (DockerException e) {
             return MissingNode.getInstance();
         }
@@ -93,7 +93,7 @@ record PastEvents(EngineGateway engine) {
     /** The engine creates its default bridge network at each start, unless that network is turned off. */
     private boolean hasRunSince(Instant time) {
         try {
-            String created = get("/networks/bridge", Map.of()).path("Created").asText();
+            String created = get("/networks/bridge").path("Created").asText();
             return OffsetDateTime.parse(created).toInstant().isBefore(time);
         } catch (DateTimeParseException e) {
             return false;
