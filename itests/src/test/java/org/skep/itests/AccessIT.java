@@ -1,6 +1,7 @@
 package org.skep.itests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.skep.api.testing.Requirement.SSH;
 
 import java.io.IOException;
@@ -191,5 +192,23 @@ class AccessIT {
 
     private static String readAuditLog() throws IOException {
         return Files.readString(node.stateDir().resolve("log/audit.log"));
+    }
+
+    @Test
+    void auditLogExplainsAnExpiredCertificate() {
+        String authority = node.stateDir().resolveSibling("authority").toString();
+        Path laptop = node.stateDir().resolveSibling("laptop");
+        String script = "for key in $0 $1; do ssh-keygen -q -t ed25519 -N '' -f $key; done;"
+                + " ssh-keygen -s $0 -n ann -V -2h:-1h -I old-laptop $1.pub; echo cert-authority $(cat $0.pub)";
+        String entry = ProcessRunner.run(List.of("sh", "-ec", script, authority, laptop.toString()))
+                .expectSuccess();
+        node.skep("user", "add", "ann", "--role", "viewer", "--key", entry.strip())
+                .expectSuccess();
+
+        node.sshAs("ann", laptop, "", "whoami").expect(255);
+
+        await().untilAsserted(() -> assertThat(node.stateDir().resolve("log/audit.log"))
+                .content()
+                .contains("old-laptop", "the certificate has expired"));
     }
 }

@@ -1,7 +1,6 @@
 package org.skep.shell.ssh;
 
 import java.net.InetSocketAddress;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -142,16 +141,16 @@ final class SshServerFactory {
                 @Override
                 public Boolean doAuth(Buffer buffer, boolean init) throws Exception {
                     Buffer request = new ByteArrayBuffer(buffer.getCompactData());
-                    try {
-                        return super.doAuth(buffer, init);
-                    } catch (GeneralSecurityException e) {
+                    Boolean result = super.doAuth(buffer, init);
+                    if (Boolean.FALSE.equals(result)) {
                         // The key follows a flag and the name of its algorithm.
                         request.getBoolean();
                         request.getString();
-                        session.getPublickeyAuthenticator()
-                                .authenticate(getUsername(), request.getPublicKey(), session);
-                        throw e;
+                        if (request.getPublicKey() instanceof OpenSshCertificate refused) {
+                            session.getPublickeyAuthenticator().authenticate(getUsername(), refused, session);
+                        }
                     }
+                    return result;
                 }
 
                 @Override

@@ -1,11 +1,8 @@
 package org.skep.shell.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.skep.api.testing.Eventually.eventually;
 
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -102,19 +99,6 @@ class SshKeyTypesTest extends SshServerSetup {
                         .criticalOptions(List.of(new OpenSshCertificate.CertificateOption(name, value)))
                         .sign(authority)))
                 .isEqualTo(accepted);
-    }
-
-    @Test
-    void auditLogExplainsAnExpiredCertificate() throws Exception {
-        register("cert-authority", authority.getPublic());
-
-        assertThat(logsIn(certificate().validBefore(1_000).sign(authority))).isFalse();
-
-        Path log = state.resolve("log/audit.log");
-        eventually(
-                "the failure is recorded",
-                () -> Files.exists(log) && Files.readString(log).contains("login-failed"));
-        assertThat(log).content().contains("laptop", "the certificate has expired");
     }
 
     @Test
