@@ -2,8 +2,10 @@ package org.skep.shell.builtin;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.skep.api.command.OptionsFirst;
+import org.skep.shell.line.HereDocument;
 import org.skep.shell.line.Pipeline;
 import org.skep.shell.line.ShellWord;
 import org.skep.shell.session.ShellSession;
@@ -50,6 +52,19 @@ public final class EchoBuiltin implements Builtin {
 
     private static boolean isLiteral(ShellWord word, String pattern) {
         return word.text().matches(pattern) && word.literal();
+    }
+
+    /** Returns the output as the input of another command, with the positions of the values of variables. */
+    public HereDocument.Body asInput(List<ShellWord> stage) {
+        List<HereDocument.Value> values = new ArrayList<>();
+        int offset = 0;
+        for (ShellWord word : stage.subList(stage.size() - words.size(), stage.size())) {
+            for (HereDocument.Value value : word.values()) {
+                values.add(new HereDocument.Value(offset + value.start(), offset + value.end()));
+            }
+            offset += word.text().length() + 1;
+        }
+        return new HereDocument.Body(text(), 0, 0, Optional.empty(), values);
     }
 
     public String text() {

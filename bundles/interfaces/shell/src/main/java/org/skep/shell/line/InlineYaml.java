@@ -30,11 +30,21 @@ public final class InlineYaml {
     /** These values have no special meaning, and keep their type, such as a number. */
     private static final Pattern PLAIN = Pattern.compile("(?!(?i:null)$)\\w[\\w./@+=-]*");
 
-    private static final Pattern COLLECTION = Pattern.compile("\\[.*]|\\{.*}");
+    private static final Pattern NULL_OR_COLLECTION = Pattern.compile("|~|null|\\[.*]|\\{.*}");
+    private static final Pattern LINES = Pattern.compile("(?s)\\s*((- |#|[\\w.-]+:(\\s|$)).*)?");
 
     /** The entries of these keys are always text, although a password or JSON can look like a collection. */
-    private static final Set<String> TEXT_ENTRIES =
-            Set.of("environment", "labels", "args", "options", "driver_opts", "sysctls", "annotations");
+    private static final Set<String> TEXT_ENTRIES = Set.of(
+            "environment",
+            "labels",
+            "args",
+            "options",
+            "driver_opts",
+            "sysctls",
+            "annotations",
+            "command",
+            "entrypoint",
+            "test");
 
     private final String prefix = "v" + UUID.randomUUID().toString().substring(0, 8);
     private final Pattern marker = Pattern.compile(prefix + "x(\\d+)x");
@@ -60,20 +70,49 @@ public final class InlineYaml {
 
     private InlineYaml() {}
 
-    /** A variable can also supply whole lines of YAML. The file is then invalid with a marker in their place. */
-    public static String of(HereDocument.Body body) {
+    /**
+     * Returns empty if the variables supply so much syntax that the values cannot be recognized. A variable can supply
+     * whole lines, but only if the file is invalid with a marker in their place, unlike in a block of text.
+     */
+    public static Optional<String> of(HereDocument.Body body) {
         return new InlineYaml()
-                .insert(body, value -> false)
-                .or(() -> new InlineYaml().insert(body, value -> isWholeLine(body.text(), value)))
-                .orElse(body.text());
+                .insert(body, value -> isSyntax(body.text(), value))
+                .or(() -> new InlineYaml()
+                        .insert(body, value -> isSyntax(body.text(), value) || isLines(body.text(), value)));
     }
 
-    private static boolean isWholeLine(String text, HereDocument.Value value) {
-        int start = value.start();
-        while (start > 0 && text.charAt(start - 1) == ' ') {
-            start--;
+    /** Whether the value is all entries between brackets, or turns its line into a comment. */
+    private static boolean isSyntax(String text, HereDocument.Value value) {
+        char before = neighbor(text, value.start() - 1, -1);
+        char after = neighbor(text, value.end(), 1);
+        return (before == '[' && after == ']' || before == '{' && after == '}') && followsKey(text, value)
+                || before == '\n'
+                        && after != '\n'
+                        && text.substring(value.start(), value.end()).matches("# *");
+    }
+
+    /** Other brackets are a part of a longer text. */
+    private static boolean followsKey(String text, HereDocument.Value value) {
+        int bracket = value.start() - 1;
+        while (text.charAt(bracket) == ' ') {
+            bracket--;
         }
-        return (start == 0 || text.charAt(start - 1) == '\n') && text.startsWith("\n", value.end());
+        return neighbor(text, bracket - 1, -1) == ':';
+    }
+
+    private static boolean isLines(String text, HereDocument.Value value) {
+        return neighbor(text, value.start() - 1, -1) == '\n'
+                && "\n#".indexOf(neighbor(text, value.end(), 1)) >= 0
+                && LINES.matcher(text).region(value.start(), value.end()).matches();
+    }
+
+    /** Returns the first character from an index that is not a space. */
+    private static char neighbor(String text, int index, int step) {
+        int next = index;
+        while (next >= 0 && next < text.length() && text.charAt(next) == ' ') {
+            next += step;
+        }
+        return next >= 0 && next < text.length() ? text.charAt(next) : '\n';
     }
 
     private Optional<String> insert(HereDocument.Body body, Predicate<HereDocument.Value> isYaml) {
@@ -89,7 +128,7 @@ public final class InlineYaml {
         }
         marked.append(body.text(), copied, body.text().length());
         try {
-            return values.isEmpty() ? Optional.empty() : rewrite(marked.toString());
+            return values.isEmpty() ? Optional.of(body.text()) : rewrite(marked.toString());
         } catch (YamlEngineException e) {
             return Optional.empty();
         }
@@ -128,8 +167,9 @@ public final class InlineYaml {
                 && !parents.peek().key.matches("command|entrypoint|test");
     }
 
+    /** A key in capitals is an environment variable, also under an anchor. */
     private boolean takesText() {
-        return TEXT_ENTRIES.contains(parents.peek().name) || parents.peek().key.equals("content");
+        return TEXT_ENTRIES.contains(parents.peek().name) || parents.peek().key.matches("content|[A-Z_][A-Z0-9_]*");
     }
 
     private String write(ScalarEvent scalar) {
@@ -139,7 +179,7 @@ public final class InlineYaml {
         boolean staysPlain = scalar.isPlain()
                 && marker.matcher(scalar.getValue()).matches()
                 && !takesText()
-                && (text.isEmpty() || COLLECTION.matcher(text).matches());
+                && NULL_OR_COLLECTION.matcher(text).matches();
         return scalar.getAnchor().map(anchor -> "&" + anchor + " ").orElse("")
                 + scalar.getTag()
                         .map(tag -> tag.startsWith("!") ? tag + " " : "")

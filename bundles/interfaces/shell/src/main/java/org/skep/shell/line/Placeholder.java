@@ -20,9 +20,12 @@ public record Placeholder(String description, boolean evident) {
     private static final Pattern POSSIBLE = Pattern.compile("\\$[{(A-Za-z_]|`");
     private static final Pattern HASH = Pattern.compile("\\$(apr1|2[abxy]|[156y]|argon2\\w+|scrypt|pbkdf2[\\w-]*)\\$");
 
-    /** The # stands for the variable, which is the whole text, the value of a key, or the password in a URL. */
-    private static final Pattern WHOLE_VALUE = Pattern.compile(
-            "\\s*(--[\\w-]+=|-[a-z])?((export )?[\\w.\"-]+ ?[=:] ?)?([\"']?)#\\4,?\\s*|.*://[^/:@]*:#@.*");
+    /** The NUL stands for the variable, which is the whole text, the value of a key, or the password in a URL. */
+    private static final Pattern WHOLE_VALUE = Pattern.compile(String.join(
+            "|",
+            "\\s*(--[\\w-]+=|-[a-z])?((export )?[\\w.-]+ ?[=:] ?)?([\"']?)\0\\4( +#.*|\\s*)",
+            ".*\": ?\"\0\".*",
+            ".*://[^/:@]*:\0@.*"));
 
     private static final Pattern BARE = Pattern.compile("\\$([A-Za-z_]\\w*|\\d)");
 
@@ -53,7 +56,7 @@ public record Placeholder(String description, boolean evident) {
         if (candidate.startsSubstitution()
                 || bare.lookingAt()
                         && WHOLE_VALUE
-                                .matcher(before + "#" + rest.substring(bare.end()))
+                                .matcher(before + "\0" + rest.substring(bare.end()))
                                 .matches()) {
             return Optional.of(new Placeholder(description, true));
         }

@@ -1,7 +1,7 @@
 package org.skep.shell.line;
 
+import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /**
  * One word of a line, without its quotes.
@@ -9,7 +9,7 @@ import java.util.OptionalInt;
  * @param start the offset of the word's first character in the line
  * @param end the offset after the word's last character
  * @param literal whether the word was written without quotes, escapes and variables
- * @param valueStart the offset in the word of the first variable's value
+ * @param values the positions of the values of variables in the word
  * @param bareVariable whether the word is one variable without quotes, optionally after dashes
  */
 public record ShellWord(
@@ -18,10 +18,10 @@ public record ShellWord(
         int end,
         boolean literal,
         Optional<Placeholder> unreplaced,
-        OptionalInt valueStart,
+        List<HereDocument.Value> values,
         boolean bareVariable) {
 
     public ShellWord(String text, int start, int end) {
-        this(text, start, end, end - start == text.length(), Optional.empty(), OptionalInt.empty(), false);
+        this(text, start, end, end - start == text.length(), Optional.empty(), List.of(), false);
     }
 }

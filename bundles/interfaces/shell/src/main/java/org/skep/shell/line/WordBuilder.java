@@ -2,7 +2,6 @@ package org.skep.shell.line;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
 /** Builds a word or a here-document, and notes the references that other shells would replace. */
@@ -52,15 +51,13 @@ final class WordBuilder {
 
     ShellWord build(String raw, int start) {
         String word = text.toString();
-        OptionalInt valueStart =
-                values.stream().mapToInt(HereDocument.Value::start).findFirst();
         return new ShellWord(
                 word,
                 start,
                 start + raw.length(),
                 raw.equals(word),
                 Placeholder.find(word, candidates),
-                valueStart,
+                List.copyOf(values),
                 raw.matches("-{0,2}\\$\\{\\w+}"));
     }
 

@@ -19,6 +19,7 @@ import org.skep.shell.filter.PipeFilter;
 import org.skep.shell.line.HereDocument;
 import org.skep.shell.line.InlineYaml;
 import org.skep.shell.line.LineInput;
+import org.skep.shell.line.Pipeline;
 import org.skep.shell.session.ShellSession;
 
 /** Connects the stages of a pipeline: an optional {@code echo} as the input, a command, and filters. */
@@ -42,7 +43,7 @@ final class PreparedPipeline implements AutoCloseable {
         return stages.stream().map(PreparedStage::recorded).collect(Collectors.joining(" | "));
     }
 
-    private Plan plan(Optional<HereDocument.Body> document, ShellSession session) {
+    private Plan plan(Pipeline pipeline, ShellSession session) {
         // "... | grep --help" prints grep's help, but "service create --help | grep env" filters the help text.
         Optional<PreparedStage> helpRequest = stages.stream()
                 .skip(1)
@@ -52,14 +53,16 @@ final class PreparedPipeline implements AutoCloseable {
             return new Plan(session, helpRequest, List.of());
         }
         Deque<PreparedStage> rest = new ArrayDeque<>(stages);
-        Optional<String> input =
-                document.map(body -> stages.get(0).input() == Kind.COMPOSE ? InlineYaml.of(body) : body.text());
+        Optional<HereDocument.Body> document = pipeline.document();
         if (stages.size() > 1
                 && stages.get(0).command() instanceof EchoBuiltin echo
                 && !(stages.get(1).command() instanceof PipeFilter)) {
-            input = Optional.of(echo.text());
+            document = Optional.of(echo.asInput(pipeline.stages().get(0)));
             rest.removeFirst();
         }
+        boolean readsCompose = rest.getFirst().input() == Kind.COMPOSE;
+        Optional<String> input = document.map(
+                body -> readsCompose ? InlineYaml.of(body).orElseGet(() -> withWarning(body, session)) : body.text());
         Optional<PreparedStage> command =
                 rest.getFirst().command() instanceof PipeFilter ? Optional.empty() : Optional.of(rest.removeFirst());
         List<PipeFilter> filters = new ArrayList<>();
@@ -75,19 +78,22 @@ final class PreparedPipeline implements AutoCloseable {
         return new Plan(input.map(session::withInput).orElse(session), command, filters);
     }
 
+    private static String withWarning(HereDocument.Body body, ShellSession session) {
+        Shell.warn("the values of variables are read as YAML, so '$', '#' and quotes can change a value", session);
+        return body.text();
+    }
+
     /** Returns the errors of the command lines that the pipeline would run. */
-    List<String> check(Optional<HereDocument.Body> document, ShellSession session, Interpreter shell)
-            throws InterruptedException {
-        Plan plan = plan(document, session);
+    List<String> check(Pipeline pipeline, ShellSession session, Interpreter shell) throws InterruptedException {
+        Plan plan = plan(pipeline, session);
         connect(plan.filters(), session);
         return plan.command().map(PreparedStage::command).orElse(null) instanceof Builtin builtin
                 ? builtin.check(plan.session(), shell)
                 : List.of();
     }
 
-    int run(Optional<HereDocument.Body> document, ShellSession session, StageRunner runner)
-            throws InterruptedException {
-        Plan plan = plan(document, session);
+    int run(Pipeline pipeline, ShellSession session, StageRunner runner) throws InterruptedException {
+        Plan plan = plan(pipeline, session);
         if (plan.filters().isEmpty()) {
             return runner.run(plan.command().orElseThrow(), plan.session());
         }

@@ -124,7 +124,7 @@ public final class Shell implements Interpreter {
         List<String> errors = new ArrayList<>();
         for (Pipeline pipeline : pipelines) {
             try (PreparedPipeline prepared = prepare(pipeline, session)) {
-                errors.addAll(prepared.check(pipeline.document(), session, this));
+                errors.addAll(prepared.check(pipeline, session, this));
             } catch (UsageException e) {
                 errors.add(e.getMessage());
             } catch (SkepException e) {
@@ -192,7 +192,7 @@ public final class Shell implements Interpreter {
             throws InterruptedException {
         try (PreparedPipeline prepared = prepare(pipeline, session)) {
             recorded.accept(prepared.recorded());
-            return prepared.run(pipeline.document(), session, this::execute);
+            return prepared.run(pipeline, session, this::execute);
         }
     }
 
@@ -268,7 +268,7 @@ public final class Shell implements Interpreter {
         }
     }
 
-    private static void warn(String warning, ShellSession session) {
+    static void warn(String warning, ShellSession session) {
         session.err().print("Warning: " + warning + "\n");
     }
 

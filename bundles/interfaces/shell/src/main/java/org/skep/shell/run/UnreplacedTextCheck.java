@@ -57,7 +57,7 @@ final class UnreplacedTextCheck {
         inInput = Optional.empty();
         emptyInput = model.command() instanceof EchoBuiltin echo
                 && echo.text().matches("\n*")
-                && command.words().stream().anyMatch(word -> word.valueStart().isPresent());
+                && command.words().stream().anyMatch(word -> !word.values().isEmpty());
         for (ShellWord word : command.ownWords()) {
             if (!(model.command() instanceof EchoBuiltin)) {
                 word.unreplaced().ifPresent(found -> report(found, kind(word, command), "an argument of " + name));

@@ -35,13 +35,13 @@ record ValueFlagCheck(ParsedArguments command, Consumer<String> warn) {
     }
 
     private boolean mayNameFlag(ShellWord word) {
-        if (word.valueStart().isEmpty()
+        if (word.values().stream().allMatch(value -> value.start() == value.end())
                 || !word.text().startsWith("-")
                 || word.text().matches("-\\d*")
                 || command.model().command() instanceof EchoBuiltin) {
             return false;
         }
-        String written = word.text().substring(0, word.valueStart().getAsInt());
+        String written = word.text().substring(0, word.values().get(0).start());
         OptionSpec shortFlag = written.length() < 2
                 ? null
                 : command.model().spec().posixOptionsMap().get(written.charAt(1));

@@ -14,7 +14,8 @@ class InlineYamlTest {
 
     private static Object load(String document, Map<String, String> values) {
         ShellLine line = ShellLine.parse("deploy <<EOF\n" + document + "EOF", new Variables(values));
-        String yaml = InlineYaml.of(line.pipelines().get(0).document().orElseThrow());
+        String yaml =
+                InlineYaml.of(line.pipelines().get(0).document().orElseThrow()).orElseThrow();
         return new Load(LoadSettings.builder().build()).loadFromString(yaml);
     }
 
@@ -73,5 +74,29 @@ class InlineYamlTest {
                         "user", "ann",
                         "ports", List.of("c"),
                         "environment", Map.of("PW", "a #b")));
+    }
+
+    @Test
+    void variablesCanSupplyFlowEntriesCommentsAndNull() {
+        Map<String, String> values =
+                Map.of("ITEMS", "a, b", "OFF", "# ", "NONE", "null", "PW", "a$b #c", "LINE", "A: b");
+        assertThat(load("""
+                        command: [${ITEMS}]
+                        ${OFF}user: ann
+                        ports: ${NONE}
+                        content: |
+                          ${PW}
+                        environment:
+                          PW: ${PW}
+                          ${LINE}  # more entries
+                        """, values))
+                .hasToString("{command=[a, b], ports=null, content=a$$b #c\n, environment={PW=a$$b #c, A=b}}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"a\":1}", "Authorization: Bearer x", ""})
+    void variablesInAnchorsAndArgumentsAreText(String value) {
+        assertThat(load("x-env: &env\n  HEADER: ${V}\ncommand:\n  - ${V}\n", Map.of("V", value)))
+                .isEqualTo(Map.of("x-env", Map.of("HEADER", value), "command", List.of(value)));
     }
 }
