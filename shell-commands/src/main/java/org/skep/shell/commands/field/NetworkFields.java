@@ -87,6 +87,11 @@ final class NetworkFields {
     private static void addNetworks(ServiceDraft draft, List<NetworkAttachmentConfig> networks) {
         for (NetworkAttachmentConfig network : networks) {
             String id = draft.context().networkId(network.getTarget());
+            if (draft.task()
+                    .getNetworksList()
+                    .contains(network.toBuilder().setTarget(id).build())) {
+                continue;
+            }
             if (draft.task().getNetworksList().stream()
                     .anyMatch(attachment -> attachment.getTarget().equals(id))) {
                 throw SkepException.user(

@@ -82,6 +82,7 @@ class NetworkFlagsTest {
     void changesNetworkAttachment() {
         networks("front");
         ServiceSpec spec = with(s -> s.getTaskBuilder().addNetworksBuilder().setTarget("id-front"));
+        assertThat(lines.updated(spec, "--network-add", "front")).isEqualTo(spec);
         assertThatThrownBy(() -> lines.updated(spec, "--network-add", "name=front,alias=www"))
                 .hasMessage("service is already attached to network front");
         assertThat(lines.updated(spec, "--network-rm", "front", "--network-add", "name=front,alias=www")
