@@ -35,7 +35,11 @@ final class SkepNode implements AutoCloseable {
     private int startCount;
 
     SkepNode(Path stateDir, String... options) {
-        this.distribution = Distribution.unpack();
+        this(Distribution.unpack(), stateDir, options);
+    }
+
+    SkepNode(Distribution distribution, Path stateDir, String... options) {
+        this.distribution = distribution;
         this.stateDir = stateDir;
         this.options = List.of(options);
         this.sshPort = FreePort.next();
