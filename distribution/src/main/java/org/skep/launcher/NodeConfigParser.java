@@ -139,7 +139,7 @@ final class NodeConfigParser {
     private static Duration interval(DaemonSetting setting) {
         return Durations.tryParse(setting.value())
                 .filter(interval -> interval.toMinutes() > 0)
-                .orElseThrow(() -> setting.invalid("is not a duration such as 30m, 12h or 7d"));
+                .orElseThrow(() -> setting.invalid("is not a duration such as 30m, 12h or 7d, of at least one minute"));
     }
 
     private static int count(DaemonSetting setting) {

@@ -38,7 +38,7 @@ class BadInputTest {
                         "compose.yaml:3:3: services.web: the service depends on 'db', which does not exist",
                         "compose.yaml:5:5: services.web has no key 'port'; did you mean 'ports'?",
                         "compose.yaml:6:24: services.web.stop_grace_period: '10' is not a duration: use a number with ns,"
-                                + " us, ms, s, m or h, such as 1m30s",
+                                + " us, ms, s, m, h or d, such as 1m30s",
                         "compose.yaml:7:5: services.web has no key 'replicas'; it belongs under 'deploy'",
                         "compose.yaml:8:14: services.web.cap_add: expected a string or a list of strings",
                         "compose.yaml:9:16: services.web.networks.fornt: undefined network 'fornt': declare it under the top-level key"

@@ -28,7 +28,7 @@ class TextsTest {
     void parsesDurations() {
         assertThat(Durations.parse("--for", "1d1h30m")).isEqualTo(Duration.ofMinutes(25 * 60 + 30));
         assertThat(Durations.parse("--for", "0s")).isEqualTo(Duration.ZERO);
-        for (String invalid : List.of("", "5", "-1h", "1m1h", "99999999999999999999d")) {
+        for (String invalid : List.of("", "5", "-1h", "1m1", "99999999999999999999d")) {
             assertThatThrownBy(() -> Durations.parse("--for", invalid))
                     .isInstanceOf(SkepException.class)
                     .hasMessageContaining("invalid --for");

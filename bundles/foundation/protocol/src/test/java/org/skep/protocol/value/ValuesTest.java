@@ -28,7 +28,7 @@ class ValuesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "10", "s", "-5s", "5 s", "1d", "99999999999999h", "1h-5m", "\u0000", "1e9s"})
+    @ValueSource(strings = {"", "10", "s", "-5s", "5 s", "1w", "99999999999999h", "1h-5m", "\u0000", "1e9s"})
     void refusesOtherDurations(String text) {
         assertThatThrownBy(() -> GoDuration.parse(text))
                 .isInstanceOf(ValueException.class)

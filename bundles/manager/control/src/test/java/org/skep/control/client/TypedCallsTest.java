@@ -132,9 +132,10 @@ class TypedCallsTest {
                 call(
                         "UpdateService id: \"x\" version { index: 4 } spec { task { force_update: 3 } } " + by,
                         a -> new Services(a).update("x", 4, spec, ANN)),
-                call("RollbackService id: \"x\" version { index: 4 } revision: 2 " + by, a -> new Services(a)
-                        .rollback("x", 4, OptionalLong.of(2), ANN)),
-                call("RollbackService id: \"x\" version { index: 4 } " + by, a -> new Services(a)
+                call(
+                        "RollbackService id: \"x\" version { index: 4 } revision: 2 " + by + " force: true",
+                        a -> new Services(a).rollback("x", 4, OptionalLong.of(2), ANN)),
+                call("RollbackService id: \"x\" version { index: 4 } " + by + " force: true", a -> new Services(a)
                         .rollback("x", 4, OptionalLong.empty(), ANN)),
                 call("ListTasks", a -> new Tasks(a).list()),
                 call("ListTasksOfService reference: \"x\"", a -> new Tasks(a).ofService("x")),
