@@ -262,6 +262,35 @@ class MountRulesTest {
         assertFails("node drain --wait host2", "on node host1 for earlier tasks", "scale the service to 0");
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, true", "true, true"})
+    void outdatedDirectoryStaysUnusedAfterRemovals(boolean removeStack, boolean removeNode) {
+        String file = db("db", "volumes: ['/srv/db:/files'], deploy: {placement: {constraints: [node.hostname!=x]}}");
+        first.open("/srv/db");
+        run("node update --availability pause host2");
+        start(file);
+        run("node update --availability active host2");
+        first.write("/srv/db", first.open("/srv/db").with("row"));
+        second.write("/srv/db", first.open("/srv/db"));
+        run("node drain --wait host1");
+        run("node update --availability active host1");
+        if (removeStack) {
+            run("stack rm app");
+            world.time.advance(20);
+        }
+        second.powerOff(/* orderly= */ false);
+        world.time.advance(60);
+        if (removeNode) {
+            run("node rm --force host2");
+        }
+
+        deploy(file);
+        world.time.advance(60);
+
+        assertThat(hostsOf("db")).isEmpty();
+        assertThat(reasons()).contains("on node host2");
+    }
+
     @Test
     void recreatedReplicasPreferTheirDirectories() {
         start(db("db", "volumes: ['/srv/db:/files']"));

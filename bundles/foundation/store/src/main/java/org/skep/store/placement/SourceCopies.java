@@ -52,10 +52,7 @@ public record SourceCopies(View view, MountSearch search, Task task) {
      * the previous node, the user has chosen the directory of another node.
      */
     private Optional<String> findOtherUser(MountSource source, String nodeId) {
-        boolean isSentAway = lastUse(source)
-                .flatMap(used -> view.nodes().get(used.getNodeId()))
-                .map(previous -> !Outdated.meetsConstraints(previous, task.getSpec()))
-                .orElse(task.getSpec().getPlacement().getConstraintsCount() > 0);
+        boolean isSentAway = lastUse(source).isPresent() ? isSentAwayFrom(lastNode(source)) : selectsNode();
         boolean hasRejoined =
                 lastUse(source).map(new MountSources(view)::currentNodeId).equals(Optional.of(nodeId));
         if (!source.holdsData() || isSentAway || hasRejoined) {
@@ -67,6 +64,17 @@ public record SourceCopies(View view, MountSearch search, Task task) {
                 : Optional.of("earlier tasks")
                         .filter(any -> paths(nodeId).isWrittenBy(source, task)
                                 && new VolumeUse(view).isSingleSlot(task, Mount.getDefaultInstance()));
+    }
+
+    /** A removed node has no labels any more, so only a constraint that names another node excludes it. */
+    public boolean isSentAwayFrom(Node previous) {
+        return !Outdated.meetsConstraints(previous, task.getSpec())
+                && (!previous.getId().isEmpty() || selectsNode());
+    }
+
+    private boolean selectsNode() {
+        return task.getSpec().getPlacement().getConstraintsList().stream()
+                .anyMatch(constraint -> constraint.matches("(?i)\\s*node\\.(hostname|id)\\s*==.*"));
     }
 
     /** An empty directory that a user has created is a choice, but a directory that Skep has created is not. */
@@ -94,7 +102,8 @@ public record SourceCopies(View view, MountSearch search, Task task) {
 
     /** Returns whether the node's files are neither older data of the task's service, nor the data of another service. */
     public boolean isCopy(MountSource source, String nodeId) {
-        return search.isShared(source, nodeId) || !paths(nodeId).mayBeCreated(source);
+        return search.isShared(source, nodeId)
+                || !paths(nodeId).mayBeCreated(source) && !paths(nodeId).isWrittenBy(source, task);
     }
 
     /** Says that no suitable node has the source, and names the remedies, the safest first. */

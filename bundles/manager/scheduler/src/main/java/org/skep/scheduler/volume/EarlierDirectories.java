@@ -5,9 +5,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Node;
-import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.volume.HostPathState;
 import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.SourceCopies;
@@ -35,6 +35,8 @@ record EarlierDirectories(SourceCopies copies, MountSource source) {
         return findLastNode()
                 .map(last -> filter(nodes, node -> node.nodeId().equals(last.getId()))
                         .or(() -> filter(nodes, node -> hasFiles(node) && copies.isCopy(source, node.nodeId())))
+                        // After the removal of both the service and its node, the user expects a new start.
+                        .or(() -> filter(nodes, node -> last.getId().isEmpty() && !hasFiles(node)))
                         .orElse(List.of()))
                 .or(() -> filter(nodes, this::hasFiles))
                 .orElse(nodes);
@@ -46,11 +48,13 @@ record EarlierDirectories(SourceCopies copies, MountSource source) {
         if (sources.lastUse(copies.task(), source).isPresent() || sources.mayStartEmpty(copies.task())) {
             return Optional.empty();
         }
-        return copies.view().nodes().all().stream()
+        Stream<Node> removed =
+                copies.view().cluster().stream().flatMap(cluster -> cluster.getFormerHostsList().stream());
+        return Stream.concat(copies.view().nodes().all().stream(), removed)
                 .filter(node -> writtenSince(node).isPresent())
                 .max(Comparator.comparing((Node node) -> writtenSince(node).orElseThrow())
                         .thenComparing(this::hasResponded))
-                .filter(node -> Outdated.meetsConstraints(node, copies.task().getSpec()))
+                .filter(node -> !copies.isSentAwayFrom(node))
                 .filter(node -> !hasResponded(node)
                         || state(node.getId()) == HostPathState.PATH_PRESENT
                         || state(node.getId()) == HostPathState.PATH_UNKNOWN);
