@@ -22,7 +22,9 @@ class MountRunTest {
 
     @ParameterizedTest
     @ValueSource(
-            longs = {100034, 100057, 100176, 100263, 100362, 100364, 100667, 101002, 101090, 101374, 101685, 102704})
+            longs = {
+                100034, 100057, 100176, 100263, 100362, 100364, 100667, 101002, 101090, 101374, 101685, 102704, 300159
+            })
     void rareCombinationKeepsData(long seed) throws IOException {
         assertThat(MountRun.SEEDS.run(seed).violations()).isEmpty();
     }

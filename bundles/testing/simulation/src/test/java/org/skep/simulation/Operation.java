@@ -216,7 +216,7 @@ final class Operation {
 
     private void checkPlan() {
         world.observed.interrupted.forEach(service -> require(
-                before.get(service) == 0 || !planFor(service).isEmpty(),
+                before.getOrDefault(service, 0) == 0 || !planFor(service).isEmpty(),
                 "the plan names each interrupted service",
                 service));
     }
