@@ -211,4 +211,12 @@ class AccessIT {
                 .content()
                 .contains("old-laptop", "the certificate has expired"));
     }
+
+    @Test
+    void restrictedOperatorCannotNameTheBridgeOfAnEngineNetwork() {
+        String network = "{\"Name\":\"lan\",\"Options\":{\"com.docker.network.bridge.name\":\"skeptest0\"}}";
+
+        assertThat(node.requestAs("operator", key, "POST /networks/create", network))
+                .startsWith("HTTP/1.1 403");
+    }
 }

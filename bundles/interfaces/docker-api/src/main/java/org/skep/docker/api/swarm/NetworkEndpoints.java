@@ -202,9 +202,10 @@ public record NetworkEndpoints(
             }
             call.respond(201, Map.of("Id", network.getId(), "Warning", warning.toString()));
         } else {
-            // Of the engine's own networks, only a bridge is known to be isolated. A configuration selects an
-            // interface.
+            // Of the engine's own networks, only a bridge is known to be isolated. A configuration and a bridge's
+            // name select an interface. The engine also reads Options under a key with other capitals.
             if (json.get("ConfigOnly").map(JsonValue::flag).orElse(false)
+                    || String.valueOf(json.value()).contains("com.docker.network.bridge.name")
                     || !List.of("", "bridge").contains(driver)) {
                 control.hostAccess()
                         .createHostNetwork(json.get("Name").map(JsonValue::text).orElse(""));
