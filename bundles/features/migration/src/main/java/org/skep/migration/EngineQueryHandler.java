@@ -73,12 +73,15 @@ public final class EngineQueryHandler implements NodeRequestProvider {
     }
 
     private static List<String> userRules() throws InterruptedException {
-        ProcessBuilder iptables =
-                new ProcessBuilder("sh", "-c", "PATH=$PATH:/usr/sbin:/sbin exec iptables -w -S DOCKER-USER");
+        ProcessBuilder iptables = new ProcessBuilder("sh", "-c", "PATH=$PATH:/usr/sbin:/sbin exec iptables -w -S");
         try {
             ChildProcess.Result result = ChildProcess.run(iptables, new byte[0], TIMEOUT);
             return result.status() == 0
-                    ? result.output().lines().limit(MAX_RULES).toList()
+                    ? result.output()
+                            .lines()
+                            .filter(rule -> rule.matches(".*( DOCKER-USER| docker_gwbridge | -s 172\\.).*"))
+                            .limit(MAX_RULES)
+                            .toList()
                     : List.of();
         } catch (IOException | TimeoutException e) {
             return List.of();

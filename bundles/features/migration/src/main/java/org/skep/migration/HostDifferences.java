@@ -13,10 +13,10 @@ record HostDifferences(SwarmModeState source, SwarmModeNode node, Findings findi
             " (--dports?|-d|-o|--dst-range|--match-set) | -[jg] (?!(ACCEPT|DROP|REJECT|RETURN|LOG|SKEP)( |$))");
 
     /** Matches a rule that may restrict the outgoing traffic of tasks. */
-    private static final Pattern BY_SOURCE =
-            Pattern.compile(" -i docker_gwbridge |^(?!.* -i ).*[^!] -s (10|172|192\\.168)\\..* -j (DROP|REJECT)");
+    private static final Pattern BY_SOURCE = Pattern.compile(
+            "^-A (?!FORWARD|SKEP|DOCKER(?!-USER))\\S+ (.*-i docker_gwbridge |(?!.*-i )-s 172\\.(1[6-9]|2\\d|3[01])\\.)");
 
-    /** @param rules the listing of the chain DOCKER-USER; empty if unknown */
+    /** @param rules the rules of DOCKER-USER, and other rules for the gateway bridge; empty if unknown */
     void checkFirewall(List<String> rules) {
         rules.stream()
                 .filter(BY_SOURCE.asPredicate())
@@ -31,7 +31,10 @@ record HostDifferences(SwarmModeState source, SwarmModeNode node, Findings findi
         if (rules.isEmpty()) {
             findings.warn("node " + node.hostname() + " has not reported its firewall rules in DOCKER-USER" + effect);
         }
-        rules.stream().filter(BY_DESTINATION.asPredicate()).forEach(rule -> findings.warn(describe(rule) + effect));
+        rules.stream()
+                .filter(rule -> rule.startsWith("-A DOCKER-USER "))
+                .filter(BY_DESTINATION.asPredicate())
+                .forEach(rule -> findings.warn(describe(rule) + effect));
     }
 
     private String describe(String rule) {

@@ -42,6 +42,20 @@ class HostDifferencesTest {
         assertThat(output().contains("node host1 has the firewall rule")).isEqualTo(warns);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "-A INPUT -i docker_gwbridge -p tcp -j DROP, true",
+        "-A DOCKER-USER -s 172.18.0.0/16 -j EGRESS, true",
+        "-A SUB -i docker_gwbridge -j DROP, true",
+        "-A DOCKER-FORWARD -i docker_gwbridge -j ACCEPT, false",
+        "-A INPUT -p tcp --dport 22 -j ACCEPT, false"
+    })
+    void warnsAboutRulesForOutgoingTrafficInAnyChain(String rule, boolean warns) {
+        differences.checkFirewall(List.of("-N DOCKER-USER", rule));
+
+        assertThat(output().contains("has the firewall rule")).isEqualTo(warns);
+    }
+
     @Test
     void warnsIfTheRulesAreUnknown() {
         differences.checkFirewall(List.of());

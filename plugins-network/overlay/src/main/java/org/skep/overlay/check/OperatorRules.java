@@ -90,8 +90,8 @@ record OperatorRules(List<String> listing) {
 
     /** Returns the rules for the bridge through which the tasks of swarm mode reach other addresses. */
     List<String> findGatewayBridgeRules() {
-        return reachableRules(USER_CHAIN)
-                .filter(rule -> rule.contains(" docker_gwbridge "))
+        return listing.stream()
+                .filter(rule -> rule.matches("-A (?!FORWARD|SKEP|DOCKER(?!-USER))\\S+ .*docker_gwbridge .*"))
                 .toList();
     }
 

@@ -33,6 +33,8 @@ class FirewallCheckTest {
                 "U ! -s 192.0.2.0/24 -p tcp -m tcp --dport 80 -j DROP | also applies to overlay",
                 "U -j mine;-A mine -j REJECT --reject-with icmp-port-unreachable | -A mine -j REJECT",
                 "U -i docker_gwbridge -j DROP | does not apply to Skep",
+                "-A INPUT -i docker_gwbridge -j DROP | does not apply to Skep",
+                "-A DOCKER-FORWARD -i docker_gwbridge -j ACCEPT | ''",
                 "U ! -i eth1 -j DROP | also applies to overlay",
                 "U -p udp -j RETURN;U -j DROP | also applies to overlay",
                 "U -i eth0 -p tcp -m multiport --dports 22,8000:8090 -j DROP | published port 8080",
