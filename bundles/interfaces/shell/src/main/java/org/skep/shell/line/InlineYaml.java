@@ -31,20 +31,14 @@ public final class InlineYaml {
     private static final Pattern PLAIN = Pattern.compile("(?!(?i:null)$)\\w[\\w./@+=-]*");
 
     private static final Pattern NULL_OR_COLLECTION = Pattern.compile("|~|null|\\[.*]|\\{.*}");
+    private static final Pattern QUOTED = Pattern.compile("([\"']).*\\1");
     private static final Pattern LINES = Pattern.compile("(?s)\\s*((- |#|[\\w.-]+:(\\s|$)).*)?");
 
     /** The entries of these keys are always text, although a password or JSON can look like a collection. */
-    private static final Set<String> TEXT_ENTRIES = Set.of(
-            "environment",
-            "labels",
-            "args",
-            "options",
-            "driver_opts",
-            "sysctls",
-            "annotations",
-            "command",
-            "entrypoint",
-            "test");
+    private static final Set<String> TEXT_ENTRIES =
+            Set.of("environment", "labels", "args", "options", "driver_opts", "sysctls", "annotations");
+
+    private static final Set<String> COMMANDS = Set.of("command", "entrypoint", "test");
 
     private final String prefix = "v" + UUID.randomUUID().toString().substring(0, 8);
     private final Pattern marker = Pattern.compile(prefix + "x(\\d+)x");
@@ -76,28 +70,16 @@ public final class InlineYaml {
      */
     public static Optional<String> of(HereDocument.Body body) {
         return new InlineYaml()
-                .insert(body, value -> isSyntax(body.text(), value))
+                .insert(body, value -> isCommentSign(body.text(), value))
                 .or(() -> new InlineYaml()
-                        .insert(body, value -> isSyntax(body.text(), value) || isLines(body.text(), value)));
+                        .insert(body, value -> isCommentSign(body.text(), value) || isLines(body.text(), value)));
     }
 
-    /** Whether the value is all entries between brackets, or turns its line into a comment. */
-    private static boolean isSyntax(String text, HereDocument.Value value) {
-        char before = neighbor(text, value.start() - 1, -1);
-        char after = neighbor(text, value.end(), 1);
-        return (before == '[' && after == ']' || before == '{' && after == '}') && followsKey(text, value)
-                || before == '\n'
-                        && after != '\n'
-                        && text.substring(value.start(), value.end()).matches("# *");
-    }
-
-    /** Other brackets are a part of a longer text. */
-    private static boolean followsKey(String text, HereDocument.Value value) {
-        int bracket = value.start() - 1;
-        while (text.charAt(bracket) == ' ') {
-            bracket--;
-        }
-        return neighbor(text, bracket - 1, -1) == ':';
+    /** Whether the value turns its line into a comment. */
+    private static boolean isCommentSign(String text, HereDocument.Value value) {
+        return neighbor(text, value.start() - 1, -1) == '\n'
+                && neighbor(text, value.end(), 1) != '\n'
+                && text.substring(value.start(), value.end()).matches("# *");
     }
 
     private static boolean isLines(String text, HereDocument.Value value) {
@@ -149,7 +131,7 @@ public final class InlineYaml {
                 int start = scalar.getStartMark().orElseThrow().getIndex();
                 int end = scalar.getEndMark().orElseThrow().getIndex();
                 result.append(new String(source, copied, start - copied))
-                        .append(write(scalar))
+                        .append(write(scalar, fillsBrackets(source, start, end)))
                         // Messages name line numbers.
                         .append(new String(source, start, end - start).replaceAll("[^\n]", ""));
                 copied = end;
@@ -159,27 +141,48 @@ public final class InlineYaml {
         return Optional.of(result + new String(source, copied, source.length - copied));
     }
 
+    private static boolean fillsBrackets(int[] source, int start, int end) {
+        int before = start - 1;
+        int after = end;
+        while (before > 0 && source[before] == ' ') {
+            before--;
+        }
+        while (after < source.length && source[after] == ' ') {
+            after++;
+        }
+        return after < source.length && "[{".indexOf(source[before]) >= 0 && "]}".indexOf(source[after]) >= 0;
+    }
+
     /** Whether the scalar is one variable whose value has the entries of a block collection. */
     private boolean isOnlyLines(ScalarEvent scalar) {
         return marker.matcher(scalar.getValue()).matches()
                 && !takesText()
                 && fill(scalar.getValue(), text -> text).matches("(?s)\\s*(- |[\\w.-]+:\\s).*")
-                && !parents.peek().key.matches("command|entrypoint|test");
+                && !COMMANDS.contains(parents.peek().key);
     }
 
     /** A key in capitals is an environment variable, also under an anchor. */
-    private boolean takesText() {
+    private boolean isAlwaysText() {
         return TEXT_ENTRIES.contains(parents.peek().name) || parents.peek().key.matches("content|[A-Z_][A-Z0-9_]*");
     }
 
-    private String write(ScalarEvent scalar) {
+    private boolean takesText() {
+        return isAlwaysText() || COMMANDS.contains(parents.peek().name);
+    }
+
+    /** @param allEntries whether the scalar is alone between brackets, where a value can supply several entries */
+    private String write(ScalarEvent scalar, boolean allEntries) {
+        boolean isVariable =
+                scalar.isPlain() && marker.matcher(scalar.getValue()).matches();
         // Compose does not interpolate keys.
-        boolean isKey = parents.peek().expectsKey();
+        boolean isKey = parents.peek().expectsKey() && !allEntries;
         String text = fill(scalar.getValue(), value -> isKey ? value : value.replace("$", "$$"));
-        boolean staysPlain = scalar.isPlain()
-                && marker.matcher(scalar.getValue()).matches()
-                && !takesText()
-                && NULL_OR_COLLECTION.matcher(text).matches();
+        boolean staysPlain = isVariable
+                && (allEntries
+                                && (text.matches("|[^#]*(,|: ).*")
+                                        || QUOTED.matcher(text).matches())
+                        || !isAlwaysText() && QUOTED.matcher(text).matches()
+                        || !takesText() && NULL_OR_COLLECTION.matcher(text).matches());
         return scalar.getAnchor().map(anchor -> "&" + anchor + " ").orElse("")
                 + scalar.getTag()
                         .map(tag -> tag.startsWith("!") ? tag + " " : "")

@@ -99,4 +99,20 @@ class InlineYamlTest {
         assertThat(load("x-env: &env\n  HEADER: ${V}\ncommand:\n  - ${V}\n", Map.of("V", value)))
                 .isEqualTo(Map.of("x-env", Map.of("HEADER", value), "command", List.of(value)));
     }
+
+    @Test
+    void quotedEntriesAreYamlAndBracketsInTextAreText() {
+        Map<String, String> values = Map.of("ARGS", "\"-c\", \"echo hi\"", "PORT", "'80:80'", "PW", "P=a$b");
+        assertThat(load("""
+                        command: [sh, ${ARGS}]
+                        ports:
+                          - ${PORT}
+                        labels: [${PW}]
+                        environment:
+                          J: '{"a": [${PW}]}'
+                          Q: ${PORT}
+                        """, values))
+                .hasToString("{command=[sh, -c, echo hi], ports=[80:80], labels=[P=a$$b],"
+                        + " environment={J={\"a\": [P=a$$b]}, Q='80:80'}}");
+    }
 }
