@@ -1,14 +1,18 @@
 package org.skep.shell.commands.network;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.command.Session;
 import org.skep.control.Control;
-import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.shell.commands.feature.DeployListener;
@@ -29,37 +33,42 @@ public final class SharedAliasWarning implements DeployListener {
 
     @Override
     public void afterDeploy(List<ServiceSpec> services, Session session) {
-        Set<String> names = services.stream()
-                .filter(spec -> spec.getTask().getNetworksList().stream()
-                        .anyMatch(network -> !ownAliases(spec, network).isEmpty()))
+        Set<String> deployed = services.stream()
+                .filter(spec -> spec.getTask().getNetworksCount() > 0)
                 .map(SharedAliasWarning::name)
                 .collect(Collectors.toSet());
         // The stored specifications have the IDs of the networks.
-        List<ServiceSpec> stored = names.isEmpty()
-                ? List.of()
-                : control.services().list().stream().map(Service::getSpec).toList();
-        stored.stream().filter(spec -> names.contains(name(spec))).forEach(spec -> spec.getTask()
-                .getNetworksList()
-                .forEach(network -> ownAliases(spec, network).forEach(alias -> stored.stream()
-                        .filter(other -> other != spec && hasName(other, network.getTarget(), alias))
+        Map<Key, List<ServiceSpec>> owners = new LinkedHashMap<>();
+        for (Service service :
+                deployed.isEmpty() ? List.<Service>of() : control.services().list()) {
+            keys(service.getSpec()).forEach(key -> owners.computeIfAbsent(key, any -> new ArrayList<>())
+                    .add(service.getSpec()));
+        }
+        owners.forEach((key, specs) -> specs.stream()
+                .filter(spec -> deployed.contains(name(spec)))
+                .findFirst()
+                .ifPresent(spec -> specs.stream()
+                        .filter(other -> other != spec && !(key.isShortName(spec) && key.isShortName(other)))
                         .findFirst()
                         .ifPresent(other -> session.err()
-                                .println("warning: the name " + alias + " resolves to both " + name(spec) + " and "
-                                        + name(other))))));
+                                .println("warning: the name " + key.name() + " resolves to both " + name(spec) + " and "
+                                        + name(other)))));
     }
 
-    /** Omits the short name in a stack, which several stacks commonly share. */
-    private static List<String> ownAliases(ServiceSpec spec, NetworkAttachmentConfig network) {
-        return network.getAliasesList().stream()
-                .filter(alias -> !name(spec).endsWith("_" + alias))
-                .toList();
+    /** A DNS name on a network, in lower case. */
+    private record Key(String networkId, String name) {
+
+        /** Stacks on one network commonly have services with the same short name. */
+        boolean isShortName(ServiceSpec spec) {
+            return SharedAliasWarning.name(spec).toLowerCase(Locale.ROOT).endsWith("_" + name);
+        }
     }
 
-    private static boolean hasName(ServiceSpec spec, String networkId, String alias) {
+    private static Stream<Key> keys(ServiceSpec spec) {
         return spec.getTask().getNetworksList().stream()
-                .filter(network -> network.getTarget().equals(networkId))
-                .anyMatch(network ->
-                        name(spec).equals(alias) || network.getAliasesList().contains(alias));
+                .flatMap(network -> Stream.concat(Stream.of(name(spec)), network.getAliasesList().stream())
+                        .map(name -> new Key(network.getTarget(), name.toLowerCase(Locale.ROOT))))
+                .distinct();
     }
 
     private static String name(ServiceSpec spec) {

@@ -37,4 +37,13 @@ class SharedAliasWarningTest {
         assertThat(session.stderr())
                 .isEqualToIgnoringNewLines("warning: the name web resolves to both shop_app and web");
     }
+
+    @Test
+    void warnsIfTheNewServiceHasTheNameOfAnAlias() {
+        store("blog_app", "edge", "API", "app");
+
+        new SharedAliasWarning(control).afterDeploy(List.of(store("shop_api", "edge", "api")), session);
+
+        assertThat(session.stderr()).contains("the name api resolves to both shop_api and blog_app");
+    }
 }
