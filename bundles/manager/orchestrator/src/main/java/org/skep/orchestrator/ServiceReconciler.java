@@ -246,7 +246,10 @@ final class ServiceReconciler implements Reconciler {
         }
         boolean allSlots = entry.allSlots() || mode.isJob();
         if (allSlots || !reconcileSlots(view, service, entry.slots(), mode)) {
-            reconcile(view, service, mode, plans).ifPresent(plans::add);
+            // The first view lacks the replacements that were just created for single slots.
+            View current = store.view();
+            reconcile(current, current.services().get(service.getId()).orElse(service), mode, plans)
+                    .ifPresent(plans::add);
         }
     }
 
