@@ -53,6 +53,8 @@ public final class HostEngine {
     public void reconfigure(List<String> members) {
         configurationJson =
                 Stream.concat(Stream.of(CLASSIC_STORE), members.stream()).collect(Collectors.joining(", ", "{", "}"));
+        // With userns-remap, the remapped root must reach the engine's data directory.
+        host.run("chmod", "o+x", host.home().getParent().toString()).expectSuccess();
         restart();
         loadImages(List.of(host));
     }
