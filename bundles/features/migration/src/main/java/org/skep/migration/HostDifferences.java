@@ -18,6 +18,10 @@ record HostDifferences(SwarmModeState source, SwarmModeNode node, Findings findi
 
     /** @param rules the rules of DOCKER-USER, and other rules for the gateway bridge; empty if unknown */
     void checkFirewall(List<String> rules) {
+        if (rules.isEmpty()) {
+            findings.warn("node " + node.hostname() + " has not reported its firewall rules in DOCKER-USER; with Skep,"
+                    + " a closed port can open, and rules for docker_gwbridge do not apply; check those rules first");
+        }
         rules.stream()
                 .filter(BY_SOURCE.asPredicate())
                 .forEach(rule -> findings.warn(describe(rule) + "; Skep's tasks send from their overlay addresses, and"
@@ -28,9 +32,6 @@ record HostDifferences(SwarmModeState source, SwarmModeNode node, Findings findi
         }
         String effect = "; with Skep, such rules see a task's address and target port, so a closed port can open;"
                 + " use \"-m conntrack --ctorigdstport PORT\" first";
-        if (rules.isEmpty()) {
-            findings.warn("node " + node.hostname() + " has not reported its firewall rules in DOCKER-USER" + effect);
-        }
         rules.stream()
                 .filter(rule -> rule.startsWith("-A DOCKER-USER "))
                 .filter(BY_DESTINATION.asPredicate())

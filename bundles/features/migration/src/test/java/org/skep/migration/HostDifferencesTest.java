@@ -77,4 +77,12 @@ class HostDifferencesTest {
         findings.report("migrate", new PrintStream(text, true, StandardCharsets.UTF_8));
         return text.toString(StandardCharsets.UTF_8);
     }
+
+    @Test
+    void warnsIfTheRulesAreUnknownWithoutPublishedPorts() {
+        new HostDifferences(new SwarmModeState(JsonValue.of(Map.of())), differences.node(), findings)
+                .checkFirewall(List.of());
+
+        assertThat(output()).contains("has not reported", "docker_gwbridge");
+    }
 }
