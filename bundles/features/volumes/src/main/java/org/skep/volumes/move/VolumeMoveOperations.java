@@ -77,7 +77,10 @@ public final class VolumeMoveOperations implements ControlMethods {
         });
     }
 
-    /** Returns the volume and the volumes that must move with it, each with the queued move; empty if the volume is on the destination. */
+    /**
+     * Returns the volume and the volumes that must move with it, each with the queued move. Returns an empty list if the
+     * volume is on the destination.
+     */
     private static List<Volume> queue(View view, Volume volume, Node destination) {
         String name = Names.of(volume);
         VolumeMoveValidator.requireTracked(volume);

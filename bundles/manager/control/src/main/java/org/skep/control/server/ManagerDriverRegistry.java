@@ -53,8 +53,8 @@ public final class ManagerDriverRegistry {
 
     public Isolation isolation(NetworkDriver driver, Set<String> options) {
         Map<String, Object> properties = networkProperties.getOrDefault(driver, Map.of());
-        String[] hostOptions =
-                String.valueOf(properties.get(NetworkDriver.HOST_OPTIONS)).split(",");
+        String[] hostOptions = String.valueOf(properties.getOrDefault(NetworkDriver.HOST_OPTIONS, ""))
+                .split(",");
         return switch (String.valueOf(properties.get(NetworkDriver.ISOLATED))) {
             case "true" ->
                 Stream.of(hostOptions).anyMatch(options::contains) ? Isolation.UNDECLARED : Isolation.ISOLATED;

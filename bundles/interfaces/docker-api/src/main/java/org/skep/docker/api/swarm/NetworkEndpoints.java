@@ -203,7 +203,7 @@ public record NetworkEndpoints(
             call.respond(201, Map.of("Id", network.getId(), "Warning", warning.toString()));
         } else {
             // Of the engine's own networks, only a bridge is known to be isolated. A configuration and a bridge's
-            // name select an interface. The engine also reads Options under a key with other capitals.
+            // name select an interface. The whole request is searched, because the engine ignores case in keys.
             if (json.get("ConfigOnly").map(JsonValue::flag).orElse(false)
                     || String.valueOf(json.value()).contains("com.docker.network.bridge.name")
                     || !List.of("", "bridge").contains(driver)) {

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.skep.api.runtime.TaskDescription;
 
-/** Tracks the signals that a container receives, to distinguish a stopped program from one that ended by itself. */
+/** Tracks the signals that a container receives, to distinguish a stopped program from one that exited normally. */
 final class StopSignals {
     private static final String TERM = "15";
 
