@@ -119,8 +119,11 @@ class EngineRestartTest {
         try (PrivateEngine engine = new PrivateEngine();
                 Driver driver = new Driver(engine)) {
             TaskDescription interrupted = driver.runUnobserved();
+            TaskDescription stopped = driver.runUnobserved();
+            driver.client.stopContainerCmd(stopped.name()).exec();
             TaskDescription finished = driver.runUnobserved();
-            driver.client.killContainerCmd(finished.name()).withSignal("USR1").exec();
+            String exec = driver.client.execCreateCmd(finished.name()).withCmd("sh", "-c", "kill -USR1 1").exec().getId();
+            driver.client.execStartCmd(exec).start().awaitCompletion();
             driver.client.waitContainerCmd(finished.name()).start().awaitStatusCode();
             Instant later = Instant.now()
                     .plus(interrupted.container().stopGracePeriod())
@@ -130,11 +133,11 @@ class EngineRestartTest {
             engine.stop();
             engine.start();
 
-            for (TaskDescription task : List.of(interrupted, finished)) {
+            for (TaskDescription task : List.of(interrupted, stopped, finished)) {
                 TaskController adopted = driver.runtime.controller(task);
                 driver.tasks.add(adopted);
                 assertThat(adopted.adopt()).isTrue();
-                assertThat(exit(adopted)).isEqualTo(new TaskExit(0, "", task.equals(interrupted)));
+                assertThat(exit(adopted)).isEqualTo(new TaskExit(0, "", !task.equals(finished)));
             }
         }
     }

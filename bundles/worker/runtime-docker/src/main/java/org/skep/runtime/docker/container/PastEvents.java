@@ -1,5 +1,8 @@
 package org.skep.runtime.docker.container;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.file.Path;
+import java.io.IOException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.github.dockerjava.api.DockerClient;
@@ -80,6 +83,19 @@ record PastEvents(EngineGateway engine) {
             }
         }
         return false;
+    }
+
+    /**
+     * Whether a client may have sent a signal, such as with {@code docker stop}. The engine saves this fact in the
+     * container's directory, and does not report it in its API.
+     */
+    boolean mayHaveBeenSignaled(ContainerSnapshot ended) {
+        Path state = Path.of(ended.inspected().path("HostnamePath").asText()).resolveSibling("config.v2.json");
+        try {
+            return new ObjectMapper().readTree(state.toFile()).path("HasBeenManuallyStopped").asBoolean(true);
+        } catch (IOException e) {
+            return true;
+        }
     }
 
     private JsonNode get(String path) {

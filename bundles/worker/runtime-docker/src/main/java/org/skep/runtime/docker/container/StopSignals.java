@@ -54,7 +54,7 @@ final class StopSignals {
     /** Reads the signals from before this daemon run. An engine that shuts down sends signals, and loses those events. */
     void recover(PastEvents events, ContainerSnapshot ended) {
         events.of(ended).ifPresentOrElse(this::recordAll, () -> {
-            if (!events.engineRanAfter(ended)) {
+            if (events.mayHaveBeenSignaled(ended) || !events.engineRanAfter(ended)) {
                 lastBySignal.put(TERM, ended.endedAt());
             }
         });
