@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 
@@ -212,10 +213,13 @@ class AccessIT {
                 .contains("old-laptop", "the certificate has expired"));
     }
 
-    @Test
-    void restrictedOperatorCannotNameTheBridgeOfAnEngineNetwork() {
-        String network = "{\"Name\":\"lan\",\"Options\":{\"com.docker.network.bridge.name\":\"skeptest0\"}}";
-
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"Name\":\"lan\",\"Options\":{\"com.docker.network.bridge.name\":\"skeptest0\"}}",
+                "{\"Name\":\"lan\",\"ipam\":{\"config\":[{\"subnet\":\"::ffff:192.0.2.0/120\"}]}}"
+            })
+    void restrictedOperatorCannotGiveAnEngineNetworkABridgeOrAddressesOfTheHost(String network) {
         assertThat(node.requestAs("operator", key, "POST /networks/create", network))
                 .startsWith("HTTP/1.1 403");
     }

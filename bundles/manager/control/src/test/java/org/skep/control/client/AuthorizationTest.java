@@ -35,6 +35,7 @@ import org.skep.protocol.Driver;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Mount;
 import org.skep.protocol.NetworkSpec;
+import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.PortConfig;
@@ -459,6 +460,21 @@ class AuthorizationTest extends AuthorizationTestBase {
             restrict(false);
             assertThat(outcome(Role.OPERATOR, call)).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OPERATOR, 192.0.2.128/25, FORBIDDEN", "OPERATOR, 198.51.100.0/24, ''", "ADMIN, 192.0.2.128/25, ''"})
+    void restrictedOperatorCannotGiveABridgeTheAddressesOfAHost(Role role, String subnet, String outcome)
+            throws InterruptedException {
+        Node.Builder node = Node.newBuilder().setId("lan");
+        node.getDescriptionBuilder().getNetworkingBuilder().addSubnets("192.0.2.0/24");
+        managers.store().write(tx -> tx.create(node.build()));
+        restrict(true);
+        NetworkSpec.Builder network = NetworkSpec.newBuilder().setAnnotations(named("net"));
+        network.getIpamBuilder().addConfigsBuilder().setSubnet(subnet);
+
+        assertThat(outcome(role, control -> control.leader().call(leader -> leader.createNetwork(network.build()))))
+                .isEqualTo(outcome);
     }
 
     @ParameterizedTest

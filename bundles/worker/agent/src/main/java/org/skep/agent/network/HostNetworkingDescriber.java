@@ -3,10 +3,10 @@ package org.skep.agent.network;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.skep.api.network.HostRoutes;
 import org.skep.api.node.NodeAddresses;
 import org.skep.protocol.HostNetworking;
 import org.skep.protocol.JoinedContainer;
@@ -29,7 +29,7 @@ public final class HostNetworkingDescriber {
      */
     private static final int MAX_CONTAINER_BYTES = 32 << 10;
 
-    private final HostRoutes routes = new HostRoutes(Path.of("/proc/net"));
+    private final HostRoutes routes = new HostRoutes();
     private final AtomicReference<NodeAddresses> addresses = new AtomicReference<>();
     private String resolvedName = "";
     private String resolvedAddress = "";

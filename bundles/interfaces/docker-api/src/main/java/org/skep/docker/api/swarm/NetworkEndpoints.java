@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.api.network.ContainerNetworks;
+import org.skep.api.network.HostRoutes;
 import org.skep.control.Control;
 import org.skep.control.NetworkDescriptions;
 import org.skep.docker.api.http.ApiCall;
@@ -202,11 +203,8 @@ public record NetworkEndpoints(
             }
             call.respond(201, Map.of("Id", network.getId(), "Warning", warning.toString()));
         } else {
-            // Of the engine's own networks, only a bridge is known to be isolated. A configuration and a bridge's
-            // name select an interface. The whole request is searched, because the engine ignores case in keys.
-            if (json.get("ConfigOnly").map(JsonValue::flag).orElse(false)
-                    || String.valueOf(json.value()).contains("com.docker.network.bridge.name")
-                    || !List.of("", "bridge").contains(driver)) {
+            // Of the engine's own networks, only a bridge is known to be isolated.
+            if (!List.of("", "bridge").contains(driver) || usesHost(json.value())) {
                 control.hostAccess()
                         .createHostNetwork(json.get("Name").map(JsonValue::text).orElse(""));
             }
@@ -215,6 +213,25 @@ public record NetworkEndpoints(
                     engine.send("POST", "/networks/create", withAuthorizedDriver(json, driver))
                             .value());
         }
+    }
+
+    /** Searches the whole request for an interface or addresses of this host, because the engine ignores case in keys. */
+    private static boolean usesHost(Object json) {
+        if (json instanceof List<?> list) {
+            return list.stream().anyMatch(NetworkEndpoints::usesHost);
+        }
+        return json instanceof Map<?, ?> map
+                && map.entrySet().stream()
+                        .anyMatch(field -> usesHost(field.getKey().toString(), field.getValue()));
+    }
+
+    private static boolean usesHost(String key, Object value) {
+        return key.equals("com.docker.network.bridge.name")
+                || key.equalsIgnoreCase("ConfigOnly") && Boolean.TRUE.equals(value)
+                || key.equalsIgnoreCase("Subnet")
+                        && value instanceof String subnet
+                        && HostRoutes.overlap(new HostRoutes().ranges(), subnet)
+                || usesHost(value);
     }
 
     /**

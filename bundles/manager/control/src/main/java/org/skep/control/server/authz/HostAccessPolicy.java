@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.skep.api.command.StackScope;
+import org.skep.api.network.HostRoutes;
 import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
 import org.skep.control.support.ErrorValues;
@@ -306,10 +307,19 @@ public record HostAccessPolicy(View view, StackScope scope) {
         }
     }
 
+    /** A network with addresses of a host's own networks takes over the routes to those addresses. */
+    boolean isIsolated(Network network) {
+        return NetworkIsolation.of(network) == Network.Isolation.ISOLATED
+                && network.getSpec().getIpam().getConfigsList().stream().noneMatch(config -> view.nodes().all().stream()
+                        .anyMatch(node -> HostRoutes.overlap(
+                                node.getDescription().getNetworking().getSubnetsList(), config.getSubnet())));
+    }
+
     /** Checks that the caller may create a network that is not known to isolate its tasks. */
     public static void checkNetwork(Principal caller, String name) {
         caller.require(
                 Permission.HOST_ACCESS,
-                () -> "network " + ErrorValues.sanitize(name) + " may use an interface of the host, which");
+                () -> "network " + ErrorValues.sanitize(name)
+                        + " may use an interface or the addresses of a host, which");
     }
 }

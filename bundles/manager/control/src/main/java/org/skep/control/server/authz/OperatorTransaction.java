@@ -8,7 +8,6 @@ import org.skep.control.server.content.ContentKind;
 import org.skep.protocol.Config;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
-import org.skep.protocol.NetworkIsolation;
 import org.skep.protocol.Secret;
 import org.skep.protocol.Service;
 import org.skep.protocol.Volume;
@@ -37,9 +36,7 @@ public record OperatorTransaction(Transaction tx, Principal caller, StackScope s
             HostAccessPolicy.checkVolume(
                     caller, Names.of(volume), volume.getSpec().getDriver());
             policy.checkVolumeUse(caller, Names.of(volume));
-        } else if (object instanceof Network network
-                && policy.restrictsOperators()
-                && NetworkIsolation.of(network) != Network.Isolation.ISOLATED) {
+        } else if (object instanceof Network network && policy.restrictsOperators() && !policy.isIsolated(network)) {
             HostAccessPolicy.checkNetwork(caller, Names.of(network));
         }
         tx.create(checked);

@@ -1,4 +1,4 @@
-package org.skep.agent.network;
+package org.skep.api.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

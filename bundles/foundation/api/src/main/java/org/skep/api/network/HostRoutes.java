@@ -1,4 +1,4 @@
-package org.skep.agent.network;
+package org.skep.api.network;
 
 import java.io.IOException;
 import java.math.BigInteger;
@@ -13,12 +13,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads the address ranges in this host's routing table from the kernel. */
-final class HostRoutes {
+public final class HostRoutes {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostRoutes.class);
 
@@ -36,6 +37,10 @@ final class HostRoutes {
     private static final int IPV6_BYTES = 16;
 
     private final Path procNet;
+
+    public HostRoutes() {
+        this(Path.of("/proc/net"));
+    }
 
     /** @param procNet the path of {@code /proc/net} */
     HostRoutes(Path procNet) {
@@ -62,14 +67,28 @@ final class HostRoutes {
     }
 
     /** Returns the ranges in CIDR notation, widest first, without default, link-local and multicast routes. */
-    List<String> ranges() {
+    public List<String> ranges() {
+        return ranges(name -> true);
+    }
+
+    List<String> ranges(Predicate<String> interfaceNames) {
         return Stream.concat(read("route", HostRoutes::parseIpv4Route), read("ipv6_route", HostRoutes::parseIpv6Route))
-                .filter(Route::isRelevant)
+                .filter(route -> route.isRelevant() && interfaceNames.test(route.interfaceName()))
                 .sorted(Comparator.comparingInt(Route::prefix).thenComparing(Route::toCidr))
                 .map(Route::toCidr)
                 .distinct()
                 .limit(MAX_RANGES)
                 .toList();
+    }
+
+    /** Returns whether the subnet overlaps one of the ranges. A subnet that cannot be parsed counts as an overlap. */
+    public static boolean overlap(List<String> ranges, String subnet) {
+        return !subnet.isEmpty()
+                && Cidr.parse(subnet)
+                        .map(parsed -> ranges.stream()
+                                .flatMap(range -> Cidr.parse(range).stream())
+                                .anyMatch(parsed::overlaps))
+                        .orElse(true);
     }
 
     private Stream<Route> read(String name, Function<String[], Optional<Route>> parser) {
