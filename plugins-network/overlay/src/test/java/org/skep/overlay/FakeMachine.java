@@ -154,7 +154,7 @@ public final class FakeMachine implements HostSystem, BridgeNetworks, ContainerM
         return switch (words) {
             case "nft list chains ip6" -> ipv6Table ? "table ip6 skep {\n" : "";
             case "nft list chains ip" -> table ? "table ip skep {\n" : "";
-            case "iptables -w -S" -> String.join("\n", filter);
+            case "iptables -w -S", "iptables-save" -> String.join("\n", filter);
             case "wg pubkey" -> keys.computeIfAbsent(input, key -> key(keys.size())) + "\n";
             case "wg show skepwg public-key" -> linkKey + "\n";
             case "wg show skepwg allowed-ips" ->

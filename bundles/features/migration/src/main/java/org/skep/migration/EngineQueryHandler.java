@@ -1,11 +1,8 @@
 package org.skep.migration;
 
 import com.google.protobuf.ByteString;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.TimeoutException;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -15,7 +12,6 @@ import org.skep.agent.request.VolumeDirectories;
 import org.skep.api.SkepException;
 import org.skep.api.node.EngineAddress;
 import org.skep.api.node.NodeConfig;
-import org.skep.api.util.ChildProcess;
 import org.skep.http.client.EngineCall;
 import org.skep.protocol.reach.EngineQuery;
 import org.skep.protocol.reach.EngineReport;
@@ -30,8 +26,6 @@ public final class EngineQueryHandler implements NodeRequestProvider {
 
     /** Leaves room within gRPC's message size limit. */
     private static final int MAX_REPORT_BYTES = 3_500_000;
-
-    private static final int MAX_RULES = 1_000;
 
     private final NodeConfig config;
 
@@ -57,7 +51,7 @@ public final class EngineQueryHandler implements NodeRequestProvider {
             return switch (query.getKind()) {
                 case INFO ->
                     send("GET", "/info").toBuilder()
-                            .addAllUserRules(userRules())
+                            .addAllUserRules(UserRules.read(TIMEOUT))
                             .build();
                 case CONTAINERS -> send("GET", "/containers/json");
                 case ALL_CONTAINERS -> send("GET", "/containers/json?all=1");
@@ -69,22 +63,6 @@ public final class EngineQueryHandler implements NodeRequestProvider {
             };
         } catch (SkepException e) {
             return problem(e.getMessage());
-        }
-    }
-
-    private static List<String> userRules() throws InterruptedException {
-        ProcessBuilder iptables = new ProcessBuilder("sh", "-c", "PATH=$PATH:/usr/sbin:/sbin exec iptables -w -S");
-        try {
-            ChildProcess.Result result = ChildProcess.run(iptables, new byte[0], TIMEOUT);
-            return result.status() == 0
-                    ? result.output()
-                            .lines()
-                            .filter(rule -> rule.matches(".*( DOCKER-USER| docker_gwbridge | -s 172\\.).*"))
-                            .limit(MAX_RULES)
-                            .toList()
-                    : List.of();
-        } catch (IOException | TimeoutException e) {
-            return List.of();
         }
     }
 

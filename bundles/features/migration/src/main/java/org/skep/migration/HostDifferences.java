@@ -12,20 +12,17 @@ record HostDifferences(SwarmModeState source, SwarmModeNode node, Findings findi
     private static final Pattern BY_DESTINATION = Pattern.compile(
             " (--dports?|-d|-o|--dst-range|--match-set) | -[jg] (?!(ACCEPT|DROP|REJECT|RETURN|LOG|SKEP)( |$))");
 
-    /** Matches a rule that may restrict the outgoing traffic of tasks. */
-    private static final Pattern BY_SOURCE = Pattern.compile(
-            "^-A (?!FORWARD|SKEP|DOCKER(?!-USER))\\S+ (.*-i docker_gwbridge |(?!.*-i )-s 172\\.(1[6-9]|2\\d|3[01])\\.)");
-
-    /** @param rules the rules of DOCKER-USER, and other rules for the gateway bridge; empty if unknown */
+    /** @param rules the result of {@link UserRules#select}; empty if unknown */
     void checkFirewall(List<String> rules) {
         if (rules.isEmpty()) {
             findings.warn("node " + node.hostname() + " has not reported its firewall rules in DOCKER-USER; with Skep,"
                     + " a closed port can open, and rules for docker_gwbridge do not apply; check those rules first");
         }
         rules.stream()
-                .filter(BY_SOURCE.asPredicate())
-                .forEach(rule -> findings.warn(describe(rule) + "; Skep's tasks send from their overlay addresses, and"
-                        + " not through docker_gwbridge, so add a rule for those subnets first"));
+                .filter(rule -> rule.startsWith(UserRules.GATEWAY))
+                .forEach(rule -> findings.warn(describe(rule.substring(UserRules.GATEWAY.length()))
+                        + "; Skep's tasks use their overlay addresses, and not docker_gwbridge or its subnet, so a"
+                        + " closed port can open; add a rule for the overlay subnets first"));
         if (source.migratedServices().stream()
                 .allMatch(service -> list(service.spec(), "EndpointSpec.Ports").isEmpty())) {
             return;
@@ -33,7 +30,7 @@ record HostDifferences(SwarmModeState source, SwarmModeNode node, Findings findi
         String effect = "; with Skep, such rules see a task's address and target port, so a closed port can open;"
                 + " use \"-m conntrack --ctorigdstport PORT\" first";
         rules.stream()
-                .filter(rule -> rule.startsWith("-A DOCKER-USER "))
+                .filter(rule -> rule.startsWith("-A "))
                 .filter(BY_DESTINATION.asPredicate())
                 .forEach(rule -> findings.warn(describe(rule) + effect));
     }

@@ -10,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.api.network.GatewayBridgeRules;
 import org.skep.docker.json.JsonReader;
 import org.skep.docker.json.JsonValue;
 
@@ -37,7 +38,7 @@ class HostDifferencesTest {
         "-j RETURN, false"
     })
     void warnsAboutRulesThatMatchOtherPackets(String rule, boolean warns) {
-        differences.checkFirewall(List.of("-N DOCKER-USER", "-A DOCKER-USER " + rule));
+        checkFirewall("-A DOCKER-USER " + rule);
 
         assertThat(output().contains("node host1 has the firewall rule")).isEqualTo(warns);
     }
@@ -47,11 +48,14 @@ class HostDifferencesTest {
         "-A INPUT -i docker_gwbridge -p tcp -j DROP, true",
         "-A DOCKER-USER -s 172.18.0.0/16 -j EGRESS, true",
         "-A SUB -i docker_gwbridge -j DROP, true",
+        "-A FORWARD -s 192.0.2.7/32 -o docker_gwbridge -j DROP, true",
+        "-A FORWARD -p tcp -m tcp --dport 9001 -j DROP, true",
+        "-A INPUT -s 172.20.5.0/24 -j ACCEPT, false",
         "-A DOCKER-FORWARD -i docker_gwbridge -j ACCEPT, false",
         "-A INPUT -p tcp --dport 22 -j ACCEPT, false"
     })
-    void warnsAboutRulesForOutgoingTrafficInAnyChain(String rule, boolean warns) {
-        differences.checkFirewall(List.of("-N DOCKER-USER", rule));
+    void warnsAboutRulesInAnyChain(String rule, boolean warns) {
+        checkFirewall(rule);
 
         assertThat(output().contains("has the firewall rule")).isEqualTo(warns);
     }
@@ -70,6 +74,19 @@ class HostDifferencesTest {
 
         differences.checkSelinux(JsonValue.of(Map.of("SecurityOptions", List.of("name=selinux"))));
         assertThat(output()).contains("service web cannot read its secrets");
+    }
+
+    private void checkFirewall(String rule) {
+        String listing = """
+                *filter
+                :DOCKER-USER - [0:0]
+                %s
+                -A FORWARD -j DOCKER-USER
+                -A FORWARD -j DOCKER-FORWARD
+                -A FORWARD -j ufw-before-forward
+                COMMIT
+                """.formatted(rule);
+        differences.checkFirewall(UserRules.select(listing, new GatewayBridgeRules(List.of("172.18.0.0/16"))));
     }
 
     private String output() {

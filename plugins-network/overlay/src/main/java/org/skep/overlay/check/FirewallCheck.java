@@ -12,6 +12,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.SkepException;
 import org.skep.api.check.Finding;
 import org.skep.api.check.HostCheck;
+import org.skep.api.network.GatewayBridgeRules;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.network.SwarmNetworks;
 import org.skep.api.runtime.EngineSettings;
@@ -59,7 +60,15 @@ public final class FirewallCheck implements HostCheck {
             }
             OperatorRules rules = new OperatorRules(
                     host.run("", "iptables", "-w", "-S").lines().toList());
-            networks.ifPresent(swarm -> findings.addAll(check(rules, swarm.now())));
+            if (networks.isPresent()) {
+                GatewayBridgeRules.ofThisHost()
+                        .find(host.run("", "iptables-save"))
+                        .forEach(rule -> findings.add(Finding.warning(
+                                "the firewall rule \"" + rule + "\" does not apply to Skep's tasks",
+                                "Tasks do not use docker_gwbridge or its subnet, so their traffic may be unrestricted.",
+                                "Match the subnets of the overlay networks instead.")));
+                findings.addAll(check(rules, networks.get().now()));
+            }
         } catch (SkepException e) {
             // The check "overlay" reports missing programs and privileges.
         }
@@ -86,11 +95,6 @@ public final class FirewallCheck implements HostCheck {
 
     private static List<Finding> check(OperatorRules rules, NetworkMap map) {
         List<Finding> findings = new ArrayList<>();
-        rules.findGatewayBridgeRules()
-                .forEach(rule -> findings.add(Finding.warning(
-                        "the firewall rule \"" + rule + "\" does not apply to Skep's tasks",
-                        "Tasks do not use docker_gwbridge, so their traffic may be unrestricted.",
-                        "Match the subnets of the overlay networks instead.")));
         map.networks().values().stream()
                 .flatMap(network -> OverlayNetwork.of(network).stream())
                 .filter(overlay -> !overlay.ingress())

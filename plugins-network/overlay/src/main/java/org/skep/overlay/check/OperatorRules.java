@@ -88,13 +88,6 @@ record OperatorRules(List<String> listing) {
                 .findFirst();
     }
 
-    /** Returns the rules for the bridge through which the tasks of swarm mode reach other addresses. */
-    List<String> findGatewayBridgeRules() {
-        return listing.stream()
-                .filter(rule -> rule.matches("-A (?!FORWARD|SKEP|DOCKER(?!-USER))\\S+ .*docker_gwbridge .*"))
-                .toList();
-    }
-
     /** iptables permits no cycle of jumps. */
     private Stream<String> reachableRules(String chain) {
         return rules(chain).stream().flatMap(rule -> Stream.concat(Stream.of(rule), reachableRules(target(rule))));

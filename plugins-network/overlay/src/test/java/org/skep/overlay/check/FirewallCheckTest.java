@@ -34,6 +34,7 @@ class FirewallCheckTest {
                 "U -j mine;-A mine -j REJECT --reject-with icmp-port-unreachable | -A mine -j REJECT",
                 "U -i docker_gwbridge -j DROP | does not apply to Skep",
                 "-A INPUT -i docker_gwbridge -j DROP | does not apply to Skep",
+                "-A FORWARD -s 192.0.2.7/32 -o docker_gwbridge -j DROP | does not apply to Skep",
                 "-A DOCKER-FORWARD -i docker_gwbridge -j ACCEPT | ''",
                 "U ! -i eth1 -j DROP | also applies to overlay",
                 "U -p udp -j RETURN;U -j DROP | also applies to overlay",
