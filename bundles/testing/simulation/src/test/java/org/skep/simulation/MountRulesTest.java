@@ -23,6 +23,8 @@ import org.skep.volumes.move.BindMountCheck;
 class MountRulesTest {
 
     private static final String BIND = "volumes: ['/srv/db:/data']";
+    private static final String MOVABLE =
+            "volumes: ['/srv/db:/files'], deploy: {placement: {constraints: [node.hostname!=x]}}";
     private static final String VOLUME = "volumes: ['data:/data']";
     private static final String DEPLOY = "stack deploy -d --prune --resolve-image never -c - app";
 
@@ -263,17 +265,9 @@ class MountRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, false", "false, true", "true, true"})
-    void outdatedDirectoryStaysUnusedAfterRemovals(boolean removeStack, boolean removeNode) {
-        String file = db("db", "volumes: ['/srv/db:/files'], deploy: {placement: {constraints: [node.hostname!=x]}}");
-        first.open("/srv/db");
-        run("node update --availability pause host2");
-        start(file);
-        run("node update --availability active host2");
-        first.write("/srv/db", first.open("/srv/db").with("row"));
-        second.write("/srv/db", first.open("/srv/db"));
-        run("node drain --wait host1");
-        run("node update --availability active host1");
+    @CsvSource({"true, false, db", "false, true, db", "true, true, db", "true, false, renamed"})
+    void outdatedDirectoryStaysUnusedAfterRemovals(boolean removeStack, boolean removeNode, String name) {
+        startAndMoveToSecondHost();
         if (removeStack) {
             run("stack rm app");
             world.time.advance(20);
@@ -284,11 +278,88 @@ class MountRulesTest {
             run("node rm --force host2");
         }
 
-        deploy(file);
+        deploy(db(name, MOVABLE));
+        world.time.advance(60);
+
+        assertThat(hostsOf(name)).isEmpty();
+        assertThat(reasons()).contains("on node host2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"renamed, false", "db, true"})
+    void newServiceDoesNotPreferOutdatedDirectory(String name, boolean deleteDirectory) {
+        startAndMoveToSecondHost();
+        run("stack rm app");
+        run("service create -d --no-resolve-image --name load --replicas 3 --constraint node.hostname==host2 web");
+        world.time.advance(20);
+        if (deleteDirectory) {
+            second.directories.remove("/srv/db");
+        }
+
+        deploy(db(name, MOVABLE));
+        world.time.advance(20);
+
+        assertThat(hostsOf(name)).containsExactly("host2");
+    }
+
+    @Test
+    void newServiceIgnoresTheDirectoriesOfARemovedGlobalService() {
+        start(db("db", MOVABLE));
+        first.write("/srv/db", first.open("/srv/db").with("row"));
+        deploy(db("db", MOVABLE) + "  agent: {image: agent, volumes: ['/srv/db:/files'], deploy: {mode: global}}");
+        run("node update --availability drain host2");
+        world.time.advance(20);
+        run("node update --availability active host2");
+        world.time.advance(20);
+        run("stack rm app");
+        world.time.advance(20);
+        second.powerOff(/* orderly= */ false);
+        world.time.advance(60);
+
+        deploy(db("renamed", MOVABLE));
+        world.time.advance(20);
+
+        assertThat(hostsOf("renamed")).containsExactly("host1");
+    }
+
+    @Test
+    void newServiceWaitsForTheDirectoryOfARemovedNode() {
+        start(db("db", MOVABLE));
+        run("stack rm app");
+        world.time.advance(20);
+        first.powerOff(/* orderly= */ false);
+        world.time.advance(60);
+        run("node rm --force host1");
+
+        deploy(db("db", MOVABLE));
         world.time.advance(60);
 
         assertThat(hostsOf("db")).isEmpty();
-        assertThat(reasons()).contains("on node host2");
+        assertThat(reasons()).contains("on node host1", "skep.bind.relocate=empty");
+    }
+
+    @Test
+    void planNamesTheDirectoryThatAConstraintLeaves() {
+        start(db("db", MOVABLE));
+        second.open("/srv/db");
+        String plan = DEPLOY.replace(" -d ", " --dry-run ");
+
+        assertThat(world.run(Clients.ADMIN, plan, file(db("db", MOVABLE.replace("!=x", "==host2"))))
+                        .output())
+                .contains("app_db leaves the data of bind mount /srv/db on node host1");
+        assertThat(world.run(Clients.ADMIN, plan, file(db("db", MOVABLE.replace("!=x", "==host1"))))
+                        .output())
+                .contains("app_db")
+                .doesNotContain("leaves");
+    }
+
+    private void startAndMoveToSecondHost() {
+        first.open("/srv/db");
+        start(db("db", MOVABLE));
+        first.write("/srv/db", first.open("/srv/db").with("row"));
+        second.write("/srv/db", first.open("/srv/db"));
+        run("node drain --wait host1");
+        run("node update --availability active host1");
     }
 
     @Test

@@ -65,7 +65,7 @@ public final class MountSearch implements AutoCloseable {
     }
 
     /** Returns whether the node's directory is on shared storage. */
-    boolean isShared(MountSource source, String nodeId) {
+    public boolean isShared(MountSource source, String nodeId) {
         String id = pathId(source, nodeId);
         return id.equals(SharedPaths.NETWORK)
                 || !id.isEmpty()

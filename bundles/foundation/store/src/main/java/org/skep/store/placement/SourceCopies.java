@@ -100,12 +100,6 @@ public record SourceCopies(View view, MountSearch search, Task task) {
                         : !new NodePaths(view, lastNode(source)).hasFiles(source));
     }
 
-    /** Returns whether the node's files are neither older data of the task's service, nor the data of another service. */
-    public boolean isCopy(MountSource source, String nodeId) {
-        return search.isShared(source, nodeId)
-                || !paths(nodeId).mayBeCreated(source) && !paths(nodeId).isWrittenBy(source, task);
-    }
-
     /** Says that no suitable node has the source, and names the remedies, the safest first. */
     public String explainMissing(MountSource source, String firstRemedy) {
         return explainMissing(source, lastUse(source).map(UsedMountSource::getHostname), firstRemedy);

@@ -1,5 +1,6 @@
 package org.skep.store.volume;
 
+import com.google.protobuf.Timestamp;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -71,16 +72,25 @@ public record NodePaths(View view, Node node) {
         return atOrBelow(source).anyMatch(path -> path.getHadFiles() || path.getWritersCount() > 0);
     }
 
-    /** Returns when the task's service last came to this node to write to the source. */
-    public Optional<Instant> writtenSince(MountSource source, Task task) {
-        return find(source)
-                .map(path -> path.getWritersMap().get(serviceName(task)))
-                .map(Times::instant);
+    /**
+     * Returns when the task's service, or a service that was removed, last came to this node to write to the source. A
+     * removed service may be the same application under another name.
+     */
+    public Optional<Instant> writtenByPredecessorSince(MountSource source, Task task) {
+        return find(source).stream()
+                .flatMap(path -> path.getWritersMap().entrySet().stream())
+                .filter(writer -> writer.getKey().equals(serviceName(task))
+                        || writer.getValue().getSeconds() > 0
+                                && view.services().named(writer.getKey()).isEmpty())
+                .map(writer -> Times.instant(writer.getValue()))
+                .max(Comparator.naturalOrder());
     }
 
     /** Returns whether Skep may have created the directory, and only other services have written to it. */
     public boolean hasOnlyOtherWriters(MountSource source, Task task) {
-        return writtenSince(source, task).isEmpty()
+        return find(source)
+                        .filter(path -> path.containsWriters(serviceName(task)))
+                        .isEmpty()
                 && atOrBelow(source).anyMatch(path -> path.getOrigin() != Origin.EXISTED && path.getWritersCount() > 0);
     }
 
@@ -118,7 +128,12 @@ public record NodePaths(View view, Node node) {
                 next.setOrigin(origin);
             }
             if (source.holdsData() && (isNewHere.test(source) || !next.containsWriters(serviceName(task)))) {
-                next.putWriters(serviceName(task), task.getMeta().getCreatedAt());
+                // A global service has separate data on each node, so none of its directories is the newest.
+                next.putWriters(
+                        serviceName(task),
+                        new VolumeUse(view).isGlobal(task)
+                                ? Timestamp.getDefaultInstance()
+                                : task.getMeta().getCreatedAt());
             }
             if (next.getWritersCount() > MAX_WRITERS) {
                 next.removeWriters(Collections.min(

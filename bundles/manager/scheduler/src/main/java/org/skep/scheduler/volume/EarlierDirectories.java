@@ -32,17 +32,27 @@ record EarlierDirectories(SourceCopies copies, MountSource source) {
                                     && node.active(copies.task().getServiceId()) == 0)
                     .orElse(nodes);
         }
-        return findLastNode()
-                .map(last -> filter(nodes, node -> node.nodeId().equals(last.getId()))
-                        .or(() -> filter(nodes, node -> hasFiles(node) && copies.isCopy(source, node.nodeId())))
-                        // After the removal of both the service and its node, the user expects a new start.
-                        .or(() -> filter(nodes, node -> last.getId().isEmpty() && !hasFiles(node)))
-                        .orElse(List.of()))
-                .or(() -> filter(nodes, this::hasFiles))
-                .orElse(nodes);
+        Optional<Node> last = findLastNode();
+        if (last.isEmpty()) {
+            return filter(nodes, this::hasCopy)
+                    .or(() -> findNewest(nodes.stream().filter(this::hasFiles).map(PlacementNode::node))
+                            .flatMap(newest ->
+                                    filter(nodes, node -> node.nodeId().equals(newest.getId()))))
+                    .or(() -> filter(nodes, this::hasFiles))
+                    .orElse(nodes);
+        }
+        boolean mayHaveData = mayHaveFiles(last.get());
+        Predicate<PlacementNode> isLast =
+                node -> node.nodeId().equals(last.get().getId());
+        return filter(nodes, node -> mayHaveData && isLast.test(node))
+                .or(() -> filter(nodes, this::hasCopy))
+                // Without its files, the service starts again, but never on an outdated directory.
+                .or(() -> filter(nodes, isLast))
+                .or(() -> filter(nodes, node -> !mayHaveData && !hasFiles(node)))
+                .orElse(List.of());
     }
 
-    /** Returns the node on which a service with the same name has last left files for a new replica. */
+    /** Returns the node on which an earlier service has last left files for a new replica. */
     Optional<Node> findLastNode() {
         MountSources sources = new MountSources(copies.view());
         if (sources.lastUse(copies.task(), source).isPresent() || sources.mayStartEmpty(copies.task())) {
@@ -50,14 +60,28 @@ record EarlierDirectories(SourceCopies copies, MountSource source) {
         }
         Stream<Node> removed =
                 copies.view().cluster().stream().flatMap(cluster -> cluster.getFormerHostsList().stream());
-        return Stream.concat(copies.view().nodes().all().stream(), removed)
-                .filter(node -> writtenSince(node).isPresent())
+        return findNewest(Stream.concat(copies.view().nodes().all().stream(), removed))
+                .filter(node -> !copies.isSentAwayFrom(node));
+    }
+
+    private Optional<Node> findNewest(Stream<Node> nodes) {
+        return nodes.filter(node -> writtenSince(node).isPresent())
                 .max(Comparator.comparing((Node node) -> writtenSince(node).orElseThrow())
-                        .thenComparing(this::hasResponded))
-                .filter(node -> !copies.isSentAwayFrom(node))
-                .filter(node -> !hasResponded(node)
-                        || state(node.getId()) == HostPathState.PATH_PRESENT
-                        || state(node.getId()) == HostPathState.PATH_UNKNOWN);
+                        .thenComparing(this::hasResponded));
+    }
+
+    /** Returns whether the node's files are neither older data of the service, nor the data of another service. */
+    private boolean hasCopy(PlacementNode node) {
+        return hasFiles(node)
+                && (copies.search().isShared(source, node.nodeId())
+                        || !new NodePaths(copies.view(), node.node()).mayBeCreated(source)
+                                && writtenSince(node.node()).isEmpty());
+    }
+
+    private boolean mayHaveFiles(Node node) {
+        return !hasResponded(node)
+                || state(node.getId()) == HostPathState.PATH_PRESENT
+                || state(node.getId()) == HostPathState.PATH_UNKNOWN;
     }
 
     private static Optional<List<PlacementNode>> filter(List<PlacementNode> nodes, Predicate<PlacementNode> selected) {
@@ -65,7 +89,7 @@ record EarlierDirectories(SourceCopies copies, MountSource source) {
     }
 
     private Optional<Instant> writtenSince(Node node) {
-        return new NodePaths(copies.view(), node).writtenSince(source, copies.task());
+        return new NodePaths(copies.view(), node).writtenByPredecessorSince(source, copies.task());
     }
 
     private boolean hasResponded(Node node) {
