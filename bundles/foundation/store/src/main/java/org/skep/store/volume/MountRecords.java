@@ -10,8 +10,11 @@ import java.util.stream.Stream;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.UsedMountSource;
+import org.skep.protocol.placement.BindMounts;
+import org.skep.protocol.placement.Constraint;
 import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
@@ -48,6 +51,29 @@ public record MountRecords(View view) {
                             .toList())
                     .build());
         }
+    }
+
+    /** Warns about each directory that a task leaves because the service's new constraints exclude its node. */
+    public Stream<String> leavingWarnings(ServiceSpec before, Service after) {
+        Set<String> written = after.getSpec().getTask().getContainer().getMountsList().stream()
+                .filter(BindMounts::holdsData)
+                .map(mount -> MountSource.normalize(mount.getSource()))
+                .collect(Collectors.toSet());
+        return after.getUsedSourcesList().stream()
+                .filter(used -> written.contains(used.getSource())
+                        && view.nodes()
+                                .get(used.getNodeId())
+                                .filter(node ->
+                                        meetsConstraints(node, before) && !meetsConstraints(node, after.getSpec()))
+                                .isPresent())
+                .map(used -> "service " + Names.of(after) + " leaves the data of bind mount " + used.getSource()
+                        + " on node " + used.getHostname() + ", and uses any directory that its new node has;"
+                        + " to keep the data, scale the service to 0 and copy the directory first");
+    }
+
+    private static boolean meetsConstraints(Node node, ServiceSpec spec) {
+        return Constraint.allMet(
+                Constraint.parseAll(spec.getTask().getPlacement().getConstraintsList()), node);
     }
 
     private Optional<Node> changedNode(Task task) {

@@ -120,7 +120,9 @@ public final class StackDeployment {
         }
         deployServices(spec.getServicesList(), mode);
         MountRecords.inherit(tx, before, members.services());
-        ServiceReplacement.secondWriterWarnings(tx, before, spec.getServicesList())
+        Stream<String> leftDirectories = before.stream().flatMap(old -> tx.services().named(Names.of(old)).stream()
+                .flatMap(service -> new MountRecords(tx).leavingWarnings(old.getSpec(), service)));
+        Stream.concat(ServiceReplacement.secondWriterWarnings(tx, before, spec.getServicesList()), leftDirectories)
                 .forEach(text ->
                         addChange(StackChange.newBuilder().setWarning(text).build()));
         pruner.pruneUnused(removed);
