@@ -122,7 +122,11 @@ class EngineRestartTest {
             TaskDescription stopped = driver.runUnobserved();
             driver.client.stopContainerCmd(stopped.name()).exec();
             TaskDescription finished = driver.runUnobserved();
-            String exec = driver.client.execCreateCmd(finished.name()).withCmd("sh", "-c", "kill -USR1 1").exec().getId();
+            String exec = driver.client
+                    .execCreateCmd(finished.name())
+                    .withCmd("sh", "-c", "kill -USR1 1")
+                    .exec()
+                    .getId();
             driver.client.execStartCmd(exec).start().awaitCompletion();
             driver.client.waitContainerCmd(finished.name()).start().awaitStatusCode();
             Instant later = Instant.now()

@@ -1,14 +1,14 @@
 package org.skep.runtime.docker.container;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.nio.file.Path;
-import java.io.IOException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Event;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -92,7 +92,10 @@ record PastEvents(EngineGateway engine) {
     boolean mayHaveBeenSignaled(ContainerSnapshot ended) {
         Path state = Path.of(ended.inspected().path("HostnamePath").asText()).resolveSibling("config.v2.json");
         try {
-            return new ObjectMapper().readTree(state.toFile()).path("HasBeenManuallyStopped").asBoolean(true);
+            return new ObjectMapper()
+                    .readTree(state.toFile())
+                    .path("HasBeenManuallyStopped")
+                    .asBoolean(true);
         } catch (IOException e) {
             return true;
         }
