@@ -27,6 +27,7 @@
     <module>bundles/foundation/http</module>
     <module>bundles/foundation/plugins</module>
     <module>bundles/manager/raft</module>
+    <module>bundles/manager/control-api</module>
     <module>bundles/manager/control</module>
     <module>bundles/manager/orchestrator</module>
     <module>bundles/manager/allocator</module>
@@ -371,6 +372,11 @@
       </dependency>
       <dependency>
         <groupId>org.skep</groupId>
+        <artifactId>org.skep.control.api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
         <artifactId>org.skep.allocator</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -501,6 +507,13 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.control</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.control.api</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>

@@ -36,7 +36,12 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
+      <artifactId>org.skep.control.api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
       <artifactId>org.skep.control</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
@@ -64,7 +69,7 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
-      <artifactId>org.skep.control</artifactId>
+      <artifactId>org.skep.control.api</artifactId>
       <type>test-jar</type>
     </dependency>
   </dependencies>

@@ -28,11 +28,6 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
-      <artifactId>org.skep.control</artifactId>
-      <type>test-jar</type>
-    </dependency>
-    <dependency>
-      <groupId>org.skep</groupId>
       <artifactId>org.skep.api</artifactId>
       <type>test-jar</type>
     </dependency>

@@ -18,7 +18,7 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
-      <artifactId>org.skep.control</artifactId>
+      <artifactId>org.skep.control.api</artifactId>
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>

@@ -21,10 +21,5 @@
       <artifactId>org.skep.shell.commands</artifactId>
       <type>test-jar</type>
     </dependency>
-    <dependency>
-      <groupId>org.skep</groupId>
-      <artifactId>org.skep.control</artifactId>
-      <type>test-jar</type>
-    </dependency>
   </dependencies>
 </project>

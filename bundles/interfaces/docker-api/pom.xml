@@ -26,7 +26,7 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
-      <artifactId>org.skep.control</artifactId>
+      <artifactId>org.skep.control.api</artifactId>
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
@@ -58,7 +58,7 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
-      <artifactId>org.skep.control</artifactId>
+      <artifactId>org.skep.control.api</artifactId>
       <type>test-jar</type>
     </dependency>
   </dependencies>

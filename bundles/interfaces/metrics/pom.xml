@@ -22,7 +22,7 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
-      <artifactId>org.skep.control</artifactId>
+      <artifactId>org.skep.control.api</artifactId>
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
@@ -30,7 +30,7 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
-      <artifactId>org.skep.control</artifactId>
+      <artifactId>org.skep.control.api</artifactId>
       <type>test-jar</type>
     </dependency>
   </dependencies>

@@ -30,10 +30,10 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
-      <artifactId>org.skep.control</artifactId>
+      <artifactId>org.skep.control.api</artifactId>
       <exclusions>
         <exclusion>
-          <!-- Only the access policy is used. With Bouncy Castle on the class path, SSH would run other code in tests. -->
+          <!-- Only the access policy is used. -->
           <groupId>*</groupId>
           <artifactId>*</artifactId>
         </exclusion>

@@ -9,7 +9,7 @@
   </parent>
 
   <artifactId>org.skep.control</artifactId>
-  <name>Skep: Control API</name>
+  <name>Skep: Control API server</name>
 
   <dependencies>
     <dependency>
@@ -45,8 +45,13 @@
       <artifactId>org.skep.grpc</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.cronutils</groupId>
-      <artifactId>cron-utils</artifactId>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.control.api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.control.api</artifactId>
+      <type>test-jar</type>
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
