@@ -29,6 +29,7 @@
     <module>bundles/manager/raft</module>
     <module>bundles/manager/control-api</module>
     <module>bundles/manager/control</module>
+    <module>bundles/manager/stacks</module>
     <module>bundles/manager/orchestrator</module>
     <module>bundles/manager/allocator</module>
     <module>bundles/manager/scheduler</module>
@@ -372,6 +373,11 @@
       </dependency>
       <dependency>
         <groupId>org.skep</groupId>
+        <artifactId>org.skep.stacks</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
         <artifactId>org.skep.control.api</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -507,6 +513,13 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.control</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.stacks</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>

@@ -31,5 +31,10 @@
       <artifactId>org.skep.api</artifactId>
       <type>test-jar</type>
     </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.control.api</artifactId>
+      <type>test-jar</type>
+    </dependency>
   </dependencies>
 </project>

@@ -30,6 +30,10 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
+      <artifactId>org.skep.stacks</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
       <artifactId>org.skep.grpc</artifactId>
     </dependency>
     <dependency>
@@ -51,6 +55,11 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.stacks</artifactId>
+      <type>test-jar</type>
     </dependency>
   </dependencies>
 </project>

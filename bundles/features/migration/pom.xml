@@ -14,6 +14,10 @@
   <dependencies>
     <dependency>
       <groupId>org.skep</groupId>
+      <artifactId>org.skep.stacks</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
       <artifactId>org.skep.agent</artifactId>
     </dependency>
     <dependency>

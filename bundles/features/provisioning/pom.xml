@@ -21,5 +21,10 @@
       <artifactId>org.skep.shell.commands</artifactId>
       <type>test-jar</type>
     </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.control.api</artifactId>
+      <type>test-jar</type>
+    </dependency>
   </dependencies>
 </project>

@@ -163,6 +163,11 @@
       <artifactId>byte-buddy-agent</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.stacks</artifactId>
+      <type>test-jar</type>
+    </dependency>
   </dependencies>
 
   <build>

@@ -145,6 +145,7 @@
       <useTransitiveFiltering>false</useTransitiveFiltering>
       <includes>
         <include>org.skep:org.skep.control</include>
+        <include>org.skep:org.skep.stacks</include>
         <include>org.skep:org.skep.control.api</include>
         <include>org.skep:org.skep.allocator</include>
         <include>org.skep:org.skep.scheduler</include>

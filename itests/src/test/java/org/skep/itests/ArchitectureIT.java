@@ -53,9 +53,10 @@ class ArchitectureIT {
             Map.entry("org.skep.pki", Set.of("protocol", "api", "store", "rpc")),
             Map.entry("org.skep.control.api", Set.of("protocol", "api", "store", "rpc")),
             Map.entry("org.skep.control", Set.of("protocol", "api", "store", "control", "files", "pki", "rpc", "template")),
+            Map.entry("org.skep.stacks", Set.of("protocol", "api", "store", "control", "control.server")),
             Map.entry("org.skep.plugin.host", Set.of("protocol", "api", "store", "control", "control.server", "agent")),
             Map.entry("org.skep.events", Set.of("protocol", "api", "store", "rpc", "control", "control.server")),
-            Map.entry("org.skep.logs", Set.of("protocol", "api", "store", "control", "control.server")),
+            Map.entry("org.skep.logs", Set.of("protocol", "api", "store", "control", "control.server", "stacks")),
             Map.entry(
                     "org.skep.volumes",
                     Set.of(
@@ -80,7 +81,7 @@ class ArchitectureIT {
                             "control.server",
                             "agent",
                             "images",
-                            "volumes.restic",
+                            "stacks", "volumes.restic",
                             "shell")),
             Map.entry("org.skep.allocator", Set.of("protocol", "api", "store")),
             Map.entry("org.skep.scheduler", Set.of("protocol", "api", "store")),
@@ -112,6 +113,7 @@ class ArchitectureIT {
                             "api",
                             "store",
                             "rpc",
+                            "stacks",
                             "agent",
                             "control",
                             "control.server",
@@ -359,6 +361,6 @@ class ArchitectureIT {
 
         assertThat(lines)
                 .as("lines of control; a feature belongs in its own bundle")
-                .isBetween(1, 25_000);
+                .isBetween(1, 17_500);
     }
 }

@@ -24,7 +24,7 @@ import org.skep.control.server.ManagerStore;
 import org.skep.control.server.authz.StackView;
 import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.server.service.TaskOperations;
-import org.skep.control.server.stack.StackMembers;
+import org.skep.stacks.StackMembers;
 import org.skep.control.support.ControlErrors;
 import org.skep.protocol.LogMessage;
 import org.skep.protocol.LogSelector;

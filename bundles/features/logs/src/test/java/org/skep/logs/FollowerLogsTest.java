@@ -1,5 +1,6 @@
 package org.skep.logs;
 
+import org.skep.stacks.StacksFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.control.testing.Users.ANN;
@@ -41,6 +42,12 @@ class FollowerLogsTest {
     private final InMemoryManagers.ManagerNode a = managers.get("a");
     private final InMemoryManagers.ManagerNode b = managers.get("b");
     private final InMemoryManagers.ManagerNode c = managers.get("c");
+
+    @BeforeEach
+    void installStacks() {
+        StacksFixture.install(managers.get("a").local);
+        StacksFixture.install(managers.get("b").local);
+    }
 
     @BeforeEach
     void elect() {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.skep.control.server.stack.StackMembers;
+import org.skep.stacks.StackMembers;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDependency;
 import org.skep.simulation.host.Container;
@@ -84,7 +84,7 @@ class JobVersionTest {
         deploy("", "v1", "good1");
         StackMembers backup = new StackMembers(StackMembers.ANY_STACK, world.view());
         deploy("", "v2", "good2");
-        world.manager.control.stacks().restore(backup, Revisions.SWARM, /* dryRun= */ false, tx -> List.of());
+        world.manager.stacks.restore(backup, Revisions.SWARM, /* dryRun= */ false, tx -> List.of());
         world.time.advance(60);
         assertThat(web()).containsExactly("app:good1");
         assertThat(schemas()).containsExactly("v1", "v2");

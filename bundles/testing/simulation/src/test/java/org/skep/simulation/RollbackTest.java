@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.skep.control.server.stack.StackMembers;
+import org.skep.stacks.StackMembers;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.manager.Clients;
@@ -335,7 +335,7 @@ class RollbackTest {
         deploy("", withMigration("mode: replicated-job", "good1", "good1"));
         StackMembers backup = new StackMembers(StackMembers.ANY_STACK, world.view());
         deploy("", withMigration("mode: replicated-job", "good2", "good2"));
-        world.manager.control.stacks().restore(backup, Revisions.SWARM, /* dryRun= */ false, tx -> List.of());
+        world.manager.stacks.restore(backup, Revisions.SWARM, /* dryRun= */ false, tx -> List.of());
         world.time.advance(60);
         assertThat(images("web")).containsExactly("app:good1");
         assertThat(world.log)

@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 import org.skep.api.swarm.ReleaseInfo;
 import org.skep.control.Stacks;
 import org.skep.control.server.content.write.ContentOperations;
-import org.skep.control.server.stack.StackOperations;
+import org.skep.stacks.StackOperations;
 import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;

@@ -10,7 +10,7 @@ import org.skep.api.swarm.Swarm;
 import org.skep.backups.coverage.DataInventory;
 import org.skep.backups.restore.PendingVolume;
 import org.skep.control.server.ManagerStore;
-import org.skep.control.server.stack.StackMembers;
+import org.skep.stacks.StackMembers;
 import org.skep.control.server.validation.ServiceValidator;
 import org.skep.control.status.ServiceState;
 import org.skep.protocol.Names;

@@ -35,7 +35,7 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.control.server.ManagerStore;
-import org.skep.control.server.stack.StackMembers;
+import org.skep.stacks.StackMembers;
 import org.skep.control.server.validation.NameValidator;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.images.ImageBackups;

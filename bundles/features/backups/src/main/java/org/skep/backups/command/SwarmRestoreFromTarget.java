@@ -28,7 +28,7 @@ import org.skep.backups.restore.RestoredState;
 import org.skep.backups.restore.UnfinishedUpdates;
 import org.skep.backups.state.Restore;
 import org.skep.control.server.ManagerStore;
-import org.skep.control.server.stack.StackMembers;
+import org.skep.stacks.StackMembers;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.volume.BackupTarget;
 import org.skep.protocol.volume.StoredBackupTarget;

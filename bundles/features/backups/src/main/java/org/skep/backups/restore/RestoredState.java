@@ -14,7 +14,7 @@ import org.skep.backups.state.Restore;
 import org.skep.backups.state.SavedVolume;
 import org.skep.control.Stacks;
 import org.skep.control.server.service.RollbackTarget;
-import org.skep.control.server.stack.StackMembers;
+import org.skep.stacks.StackMembers;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.pki.Blacklist;
 import org.skep.pki.JoinToken;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.backups.repository.BackupContent;
 import org.skep.control.server.service.RollbackTarget;
-import org.skep.control.server.stack.StackMembers;
+import org.skep.stacks.StackMembers;
 import org.skep.control.server.validation.ServiceValidator;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Meta;

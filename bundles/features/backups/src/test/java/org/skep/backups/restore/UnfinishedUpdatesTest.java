@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.skep.backups.SampleServices;
 import org.skep.backups.SimulatedSwarm;
-import org.skep.control.server.stack.StackMembers;
+import org.skep.stacks.StackMembers;
 import org.skep.protocol.revision.StackRelease;
 
 @Timeout(120)

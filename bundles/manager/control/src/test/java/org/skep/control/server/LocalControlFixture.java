@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import org.skep.api.network.NetworkDriver;
 import org.skep.api.node.SwarmMembership;
-import org.skep.control.server.cluster.BackupOperations;
 import org.skep.control.server.cluster.ClusterOperations;
 import org.skep.control.server.cluster.ImageOperations;
 import org.skep.control.server.cluster.PluginOperations;
@@ -23,9 +22,7 @@ import org.skep.control.server.service.RebalanceOperations;
 import org.skep.control.server.service.ServiceExtensions;
 import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.server.service.ServiceWatches;
-import org.skep.control.server.service.ServiceWriter;
 import org.skep.control.server.service.TaskOperations;
-import org.skep.control.server.stack.StackOperations;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Consensus;
@@ -45,7 +42,8 @@ public final class LocalControlFixture {
     private final PluginOperations plugins = new PluginOperations(access);
     private final UpgradeOperations upgrades = new UpgradeOperations(access);
     private final RebalanceOperations rebalancing = new RebalanceOperations(access);
-    private final StackOperations stacks;
+    private final NetworkOperations networks = new NetworkOperations(access, drivers);
+    private final VolumeOperations volumes = new VolumeOperations(access, drivers);
     private final MethodDispatcher methods = new MethodDispatcher(access);
     private final LocalControl control =
             new LocalControl(methods, changes, plugins, upgrades, new ImageOperations(access), taskAccess, access);
@@ -64,13 +62,8 @@ public final class LocalControlFixture {
                 new ValidatingNetworkDriver(), Map.of("skep.driver", "bridge", NetworkDriver.ISOLATED, "true"));
         changes.bindStore(store);
         PlacementStrategyRegistry strategies = new PlacementStrategyRegistry();
-        NetworkOperations networks = new NetworkOperations(access, drivers);
-        VolumeOperations volumes = new VolumeOperations(access, drivers);
-        stacks = new StackOperations(
-                access, networks, volumes, new ServiceWriter(strategies, drivers, clock), extensions);
         List.of(
                         new ServiceOperations(access, strategies, drivers, extensions, clock),
-                        stacks,
                         new TaskOperations(access),
                         new NodeOperations(access),
                         networks,
@@ -82,7 +75,6 @@ public final class LocalControlFixture {
                         taskAccess,
                         new ClusterOperations(access),
                         rebalancing,
-                        new BackupOperations(access, stacks),
                         new UserOperations(access))
                 .forEach(methods::bindProvider);
     }
@@ -91,8 +83,12 @@ public final class LocalControlFixture {
         return control;
     }
 
-    public StackOperations stacks() {
-        return stacks;
+    public NetworkOperations networks() {
+        return networks;
+    }
+
+    public VolumeOperations volumes() {
+        return volumes;
     }
 
     public RebalanceOperations rebalancing() {

@@ -1,5 +1,7 @@
 package org.skep.simulation.manager;
 
+import org.skep.stacks.StacksFixture;
+import org.skep.stacks.StackOperations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -31,7 +33,7 @@ import org.skep.control.server.network.NetworkReaper;
 import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.ServiceExtensions;
 import org.skep.control.server.service.ServiceWriter;
-import org.skep.control.server.stack.ReleaseReconciler;
+import org.skep.stacks.ReleaseReconciler;
 import org.skep.control.server.volume.VolumeController;
 import org.skep.control.testing.FakeConsensus;
 import org.skep.dispatcher.LeaderDispatcher;
@@ -91,6 +93,7 @@ public final class SimulatedManager implements AutoCloseable {
     public final ServiceExtensions extensions;
 
     public final LocalControlFixture control;
+    public final StackOperations stacks;
     final NodeQueries queries;
 
     private final ManualLoops loops;
@@ -111,6 +114,7 @@ public final class SimulatedManager implements AutoCloseable {
         extensions = new ServiceExtensions(plugins);
         control = new LocalControlFixture(
                 MEMBERSHIP, store, new FakeConsensus(MEMBERSHIP.nodeId()), extensions, loops.clock());
+        stacks = StacksFixture.install(control, extensions, loops.clock());
         control.methods().bindProvider(new VolumeMoveOperations(control.store()));
         control.methods().bindProvider(new VolumeBackupOperations(control.store(), loops.clock()));
         control.drivers().bindNetwork(new SimulatedOverlay(), SimulatedOverlay.PROPERTIES);
@@ -164,7 +168,7 @@ public final class SimulatedManager implements AutoCloseable {
         start(new Allocator(store, loops));
         Lifecycle.call(control.rebalancing(), "bind", start(new Scheduler(store, loops, requests)));
         start(new VolumeController(store, loops, requests));
-        start(new ReleaseReconciler(store, control.stacks(), loops));
+        start(new ReleaseReconciler(store, stacks, loops));
         start(new MoveController(store, loops, requests), ComponentConstants.DEACTIVATION_REASON_REFERENCE);
         start(new BackupReconciler(store, loops, requests), ComponentConstants.DEACTIVATION_REASON_REFERENCE);
         start(new NetworkReaper(store, loops));

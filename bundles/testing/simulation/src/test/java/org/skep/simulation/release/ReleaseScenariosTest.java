@@ -31,7 +31,7 @@ import org.skep.control.server.ManagerFixture;
 import org.skep.control.server.content.ContentMethods;
 import org.skep.control.server.network.FakeOverlayDriver;
 import org.skep.control.server.service.CheckedUpdateWriter;
-import org.skep.control.server.stack.StackMembers;
+import org.skep.stacks.StackMembers;
 import org.skep.git.GitSecrets;
 import org.skep.git.GitStackSource;
 import org.skep.git.SyncController;

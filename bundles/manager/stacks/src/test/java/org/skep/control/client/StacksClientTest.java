@@ -1,0 +1,85 @@
+package org.skep.control.client;
+
+import org.skep.stacks.StacksFixture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.skep.control.testing.Users.ANN;
+
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.api.SkepException;
+import org.skep.control.LeaderStub;
+import org.skep.control.Stacks;
+import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.control.RollbackStackRequest;
+import org.skep.protocol.control.StackChangeList;
+import org.skep.protocol.control.StackRevision;
+import org.skep.protocol.stack.StackChange;
+import org.skep.protocol.stack.StackChange.Action;
+import org.skep.protocol.stack.StackSpec;
+
+/** Tests stack calls on the leader and on a follower. */
+class StacksClientTest {
+
+    private final InMemoryManagers managers = new InMemoryManagers("a", "b");
+
+    @BeforeEach
+    void installStacks() {
+        StacksFixture.install(managers.get("a").local);
+        StacksFixture.install(managers.get("b").local);
+    }
+
+    @BeforeEach
+    void elect() {
+        managers.electLeader("a");
+    }
+
+    @AfterEach
+    void close() {
+        managers.close();
+    }
+
+    private static StackSpec shop(int replicas) {
+        ServiceSpec.Builder web = ServiceSpec.newBuilder();
+        web.getAnnotationsBuilder().setName("shop_web").putLabels(Stacks.LABEL, "shop");
+        web.getReplicatedBuilder().setReplicas(replicas);
+        web.getTaskBuilder().getContainerBuilder().setImage("nginx:1");
+        return StackSpec.newBuilder().addServices(web).build();
+    }
+
+    private static List<Action> actions(List<StackChange> changes) {
+        return changes.stream().map(StackChange::getAction).toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void supportsFullStackLifecycle(String manager) {
+        Stacks stacks = managers.get(manager).control.stacks();
+
+        assertThat(actions(stacks.dryRun("shop", shop(1), false))).containsExactly(Action.CREATE);
+        assertThat(actions(stacks.deploy("shop", shop(1), false, ANN))).containsExactly(Action.CREATE);
+        assertThat(actions(stacks.deploy("shop", shop(1), true, ANN))).containsExactly(Action.NONE);
+        assertThat(actions(stacks.deploy("shop", shop(2), false, ANN))).containsExactly(Action.UPDATE);
+        RollbackStackRequest dryRun = RollbackStackRequest.newBuilder()
+                .setStack("shop")
+                .setRevision(1)
+                .setDryRun(true)
+                .build();
+        assertThat(actions(stacks.api().list(leader -> leader.rollbackStack(dryRun), StackChangeList::getChangesList)))
+                .containsExactly(Action.UPDATE);
+        assertThat(actions(stacks.rollback("shop", OptionalLong.empty(), ANN))).containsExactly(Action.UPDATE);
+        assertThat(stacks.history("shop")).extracting(StackRevision::getNumber).containsExactly(3L, 2L, 1L);
+        assertThat(actions(stacks.api()
+                        .list(
+                                leader -> leader.removeStack(LeaderStub.reference("shop")),
+                                StackChangeList::getChangesList)))
+                .containsExactly(Action.REMOVE);
+        assertThatThrownBy(() -> stacks.history("shop"))
+                .isInstanceOf(SkepException.class)
+                .hasMessage("no such stack: shop");
+    }
+}
