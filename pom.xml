@@ -65,9 +65,9 @@
     <module>bundles/features/doctor</module>
     <module>bundles/features/reboot</module>
     <module>bundles/features/sandbox</module>
-    <module>plugins-network</module>
     <module>plugins-network/ingress</module>
     <module>plugins-network/lan</module>
+    <module>plugins-network/local</module>
     <module>plugins-network/names</module>
     <module>plugins-network/overlay</module>
     <module>plugins-network/proxy</module>

@@ -5,7 +5,7 @@
     <groupId>org.skep</groupId>
     <artifactId>org.skep.parent</artifactId>
     <version>${revision}</version>
-    <relativePath>../pom.xml</relativePath>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>org.skep.network</artifactId>
