@@ -67,10 +67,12 @@ public final class EngineClient extends DockerClientDelegate implements DockerHt
         }
     }
 
-    /** Sends a request without the library's models. The path must not have an API version. */
+    /** Sends a request without the library's models. A path without an API version gets the negotiated version. */
     @Override
     public Response execute(Request request) {
-        String path = "/" + versionNegotiator.get().asWebPathPart() + request.path();
+        String path = request.path().startsWith("/v1.")
+                ? request.path()
+                : "/" + versionNegotiator.get().asWebPathPart() + request.path();
         return transport().execute(Request.builder().from(request).path(path).build());
     }
 

@@ -19,8 +19,8 @@ import org.skep.http.client.AnswerHead;
 import org.skep.http.client.HttpCall;
 
 /**
- * One request on a dedicated connection, for cases that the client library does not support: responses that it has no
- * model for, and hijacked connections that can be half-closed. An interrupt aborts the request.
+ * One request on a dedicated connection: a hijacked connection that can be half-closed, or the request for the API
+ * version that precedes all others. An interrupt aborts the request.
  *
  * @param head the status and headers of the response
  */
@@ -47,7 +47,7 @@ public record EngineConnection(HttpCall call, AnswerHead head, InputStream respo
             AnswerHead head = call.head();
             EngineConnection connection = new EngineConnection(call, head, call.body(head));
             if (head.status() >= FIRST_ERROR_STATUS) {
-                throw toException(head.status(), connection.body());
+                throw EngineErrors.toException(head.status(), connection.body());
             }
             return connection;
         } catch (IOException | RuntimeException e) {
@@ -56,19 +56,12 @@ public record EngineConnection(HttpCall call, AnswerHead head, InputStream respo
         }
     }
 
-    private static DockerException toException(int status, String body) {
-        return switch (status) {
-            case 400 -> new BadRequestException(body);
-            case 401 -> new UnauthorizedException(body);
-            case 404 -> new NotFoundException(body);
-            case 409 -> new ConflictException(body);
-            case 500 -> new InternalServerErrorException(body);
-            default -> new DockerException(body, status);
-        };
-    }
-
     /** Reads the whole response body. */
     public String body() throws IOException {
+        return read(responseBody);
+    }
+
+    static String read(InputStream responseBody) throws IOException {
         byte[] body = responseBody.readNBytes(MAX_BODY_BYTES + 1);
         if (body.length > MAX_BODY_BYTES) {
             throw new IOException("the response is too large");

@@ -1,5 +1,8 @@
 package org.skep.runtime.docker.client;
 
+import com.github.dockerjava.api.exception.InternalServerErrorException;
+import com.github.dockerjava.api.exception.ConflictException;
+import com.github.dockerjava.api.exception.UnauthorizedException;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -33,6 +36,18 @@ public final class EngineErrors {
                     + "(?: failed: port is already allocated|(?: bind:)? address already in use)");
 
     private EngineErrors() {}
+
+    /** Returns the exception that docker-java throws for the status. */
+    static DockerException toException(int status, String body) {
+        return switch (status) {
+            case 400 -> new BadRequestException(body);
+            case 401 -> new UnauthorizedException(body);
+            case 404 -> new NotFoundException(body);
+            case 409 -> new ConflictException(body);
+            case 500 -> new InternalServerErrorException(body);
+            default -> new DockerException(body, status);
+        };
+    }
 
     /** Converts an engine error to a task failure with the given error code. */
     public static SkepException taskFailure(String code, Throwable cause) {

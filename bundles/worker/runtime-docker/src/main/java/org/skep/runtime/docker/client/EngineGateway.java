@@ -35,7 +35,7 @@ public final class EngineGateway {
     }
 
     public RawRequests raw() {
-        return new RawRequests(this);
+        return new RawRequests(client);
     }
 
     /** Like {@link EngineConnection#open}, with the negotiated API version. */

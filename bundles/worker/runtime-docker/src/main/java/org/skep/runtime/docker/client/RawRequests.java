@@ -1,5 +1,9 @@
 package org.skep.runtime.docker.client;
 
+import com.github.dockerjava.api.exception.DockerException;
+import com.github.dockerjava.transport.DockerHttpClient.Response;
+import com.github.dockerjava.transport.DockerHttpClient.Request;
+import com.github.dockerjava.transport.DockerHttpClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -8,10 +12,11 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** Sends JSON requests without the models of the client library. Errors use the library's exceptions. */
-public record RawRequests(EngineGateway engine) {
+/** Sends requests through docker-java's transport, without its models. Errors use the library's exceptions. */
+public record RawRequests(DockerHttpClient transport) {
 
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int FIRST_ERROR_STATUS = 300;
 
     public JsonNode get(String path, Map<String, String> headers) {
         return send("GET", path, headers, "");
@@ -29,9 +34,35 @@ public record RawRequests(EngineGateway engine) {
         return send("POST", path, Map.of(), body.toString());
     }
 
+    /**
+     * @param body JSON; empty for none
+     * @throws DockerException if the engine rejects the request
+     */
+    public Response open(String method, String path, Map<String, String> headers, String body) throws IOException {
+        Request.Builder request = Request.builder().method(method).path(path).headers(headers);
+        if (!body.isEmpty()) {
+            request.putHeader("Content-Type", "application/json").bodyBytes(body.getBytes(StandardCharsets.UTF_8));
+        }
+        Response response;
+        try {
+            response = transport.execute(request.build());
+        } catch (RuntimeException e) {
+            if (e.getCause() instanceof IOException cause) {
+                throw cause;
+            }
+            throw e;
+        }
+        if (response.getStatusCode() < FIRST_ERROR_STATUS) {
+            return response;
+        }
+        try (response) {
+            throw EngineErrors.toException(response.getStatusCode(), EngineConnection.read(response.getBody()));
+        }
+    }
+
     private JsonNode send(String method, String path, Map<String, String> headers, String body) {
-        try (EngineConnection connection = engine.open(method, path, headers, body)) {
-            return JSON.readTree(connection.body());
+        try (Response response = open(method, path, headers, body)) {
+            return JSON.readTree(EngineConnection.read(response.getBody()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,5 +1,6 @@
 package org.skep.runtime.docker.container;
 
+import com.github.dockerjava.transport.DockerHttpClient.Response;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.DockerClient;
@@ -179,12 +180,9 @@ public final class TaskContainers implements NodeContainers {
         String request =
                 "/containers/" + container + "/archive?path=" + URLEncoder.encode(path, StandardCharsets.UTF_8);
         JsonNode stat = call(client -> {
-            try (EngineConnection connection = engine.open("HEAD", request, Map.of(), "")) {
-                return JSON.readTree(Base64.getDecoder()
-                        .decode(connection
-                                .head()
-                                .header("X-Docker-Container-Path-Stat")
-                                .orElse("")));
+            try (Response response = engine.raw().open("HEAD", request, Map.of(), "")) {
+                String encoded = response.getHeader("X-Docker-Container-Path-Stat");
+                return JSON.readTree(Base64.getDecoder().decode(encoded == null ? "" : encoded));
             } catch (NotFoundException e) {
                 return JSON.missingNode();
             } catch (IOException e) {

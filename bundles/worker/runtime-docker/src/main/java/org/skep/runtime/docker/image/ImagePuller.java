@@ -141,14 +141,7 @@ public final class ImagePuller {
 
     /** @throws DockerException if the engine is older than API 1.53, which added the identity of images */
     private boolean wasPulled(String id, String repository) throws InterruptedException {
-        JsonNode image = engine.call(client -> {
-            String path = "/v1.53/images/" + id + "/json";
-            try (EngineConnection connection = EngineConnection.open(engine.address(), "GET", path, Map.of(), "")) {
-                return JSON.readTree(connection.body());
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+        JsonNode image = engine.call(client -> engine.raw().get("/v1.53/images/" + id + "/json", Map.of()));
         for (JsonNode source : image.at("/Identity/Pull")) {
             if (repository(source.path("Repository").asText()).equals(repository)) {
                 return true;

@@ -1,5 +1,6 @@
 package org.skep.runtime.docker.image;
 
+import com.github.dockerjava.transport.DockerHttpClient.Response;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.exception.DockerException;
@@ -211,9 +212,9 @@ public final class SwarmImageTransfer {
         Map<String, String> headers = Map.of("X-Registry-Auth", authHeader(login.credentials()));
         Set<String> reported = new HashSet<>();
         String digest = "";
-        try (EngineConnection connection = engine.open("POST", path, headers, "")) {
+        try (Response response = engine.raw().open("POST", path, headers, "")) {
             BufferedReader lines =
-                    new BufferedReader(new InputStreamReader(connection.responseBody(), StandardCharsets.UTF_8));
+                    new BufferedReader(new InputStreamReader(response.getBody(), StandardCharsets.UTF_8));
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 JsonNode message = JSON.readTree(line);
                 if (message.has("errorDetail")) {
