@@ -322,6 +322,32 @@ class MountRulesTest {
         assertThat(hostsOf("renamed")).containsExactly("host1");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void newServiceDoesNotTakeTheDirectoryOfAnUnrelatedService(boolean otherHasFiles) {
+        start(db("db", MOVABLE));
+        first.write("/srv/db", first.open("/srv/db").with("row"));
+        deploy(db("db", MOVABLE) + "  other: {image: other, " + MOVABLE.replace("!=x", "==host2") + "}");
+        world.time.advance(20);
+        if (otherHasFiles) {
+            second.write("/srv/db", second.open("/srv/db").with("other row"));
+        } else {
+            second.directories.remove("/srv/db");
+        }
+        run("stack rm app");
+        world.time.advance(20);
+
+        deploy(db("db", MOVABLE));
+        world.time.advance(20);
+
+        if (otherHasFiles) {
+            assertThat(reasons()).contains("on nodes host1, host2", "constraint");
+            deploy(db("db", MOVABLE.replace("!=x", "==host1")));
+            world.time.advance(20);
+        }
+        assertThat(hostsOf("db")).containsExactly("host1");
+    }
+
     @Test
     void newServiceWaitsForTheDirectoryOfARemovedNode() {
         start(db("db", MOVABLE));

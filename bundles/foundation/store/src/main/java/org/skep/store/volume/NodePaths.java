@@ -72,18 +72,21 @@ public record NodePaths(View view, Node node) {
         return atOrBelow(source).anyMatch(path -> path.getHadFiles() || path.getWritersCount() > 0);
     }
 
+    /** @param since when the service last came to the node */
+    public record Writer(String service, Instant since) {}
+
     /**
-     * Returns when the task's service, or a service that was removed, last came to this node to write to the source. A
-     * removed service may be the same application under another name.
+     * Returns the task's service and the removed services that have written to the source, the latest first. A removed
+     * service may be the same application under another name.
      */
-    public Optional<Instant> writtenByPredecessorSince(MountSource source, Task task) {
+    public List<Writer> predecessors(MountSource source, Task task) {
         return find(source).stream()
                 .flatMap(path -> path.getWritersMap().entrySet().stream())
-                .filter(writer -> writer.getKey().equals(serviceName(task))
-                        || writer.getValue().getSeconds() > 0
-                                && view.services().named(writer.getKey()).isEmpty())
-                .map(writer -> Times.instant(writer.getValue()))
-                .max(Comparator.naturalOrder());
+                .map(writer -> new Writer(writer.getKey(), Times.instant(writer.getValue())))
+                .filter(writer -> writer.service().equals(serviceName(task))
+                        || writer.since().isAfter(Instant.EPOCH) && view.services().named(writer.service()).isEmpty())
+                .sorted(Comparator.comparing(Writer::since).reversed())
+                .toList();
     }
 
     /** Returns whether Skep may have created the directory, and only other services have written to it. */

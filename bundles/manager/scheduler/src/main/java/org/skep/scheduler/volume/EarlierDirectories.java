@@ -1,5 +1,8 @@
 package org.skep.scheduler.volume;
 
+import org.skep.store.volume.NodePaths.Writer;
+import java.util.HashMap;
+import java.util.Map;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -17,33 +20,59 @@ import org.skep.store.volume.NodePaths;
 import org.skep.store.volume.VolumeUse;
 
 /** Finds the data of a service that was removed and created again, and therefore has no record of its sources. */
-record EarlierDirectories(SourceCopies copies, MountSource source) {
+final class EarlierDirectories {
+    private final SourceCopies copies;
+    private final MountSource source;
+    private final List<Directory> directories;
 
-    /** Returns the nodes that the task prefers; empty if the task must wait for {@link #findLastNode}. */
+    /** @param writers the latest first; not empty */
+    private record Directory(Node node, List<Writer> writers) {
+        Writer lastWriter() {
+            return writers.get(0);
+        }
+    }
+
+    EarlierDirectories(SourceCopies copies, MountSource source) {
+        this.copies = copies;
+        this.source = source;
+        Stream<Node> removed =
+                copies.view().cluster().stream().flatMap(cluster -> cluster.getFormerHostsList().stream());
+        Map<String, Directory> byHost = new HashMap<>();
+        // A host that has joined again replaces its former node.
+        Stream.concat(copies.view().nodes().all().stream(), removed)
+                .filter(any -> source.holdsData())
+                .map(node -> new Directory(node, new NodePaths(copies.view(), node).predecessors(source, copies.task())))
+                .filter(directory -> !directory.writers().isEmpty())
+                .forEach(directory -> byHost.merge(
+                        directory.node().getDescription().getHostname() + directory.lastWriter(),
+                        directory,
+                        (first, second) -> hasResponded(second.node()) ? second : first));
+        directories = List.copyOf(byHost.values());
+    }
+
+    /** Returns the nodes that the task prefers; empty if the task must wait for {@link #findLastNodes}. */
     List<PlacementNode> select(List<PlacementNode> nodes) {
         if (!source.holdsData()) {
             return nodes;
         }
         if (!new VolumeUse(copies.view()).isSingleSlot(copies.task(), Mount.getDefaultInstance())) {
-            return filter(
-                            nodes,
-                            node -> hasFiles(node)
-                                    && writtenSince(node.node()).isPresent()
-                                    && node.active(copies.task().getServiceId()) == 0)
+            return filter(nodes, node -> hasFiles(node)
+                            && directoryOn(node).isPresent()
+                            && node.active(copies.task().getServiceId()) == 0)
                     .orElse(nodes);
         }
-        Optional<Node> last = findLastNode();
-        if (last.isEmpty()) {
+        List<Node> lastNodes = findLastNodes();
+        if (lastNodes.isEmpty()) {
             return filter(nodes, this::hasCopy)
-                    .or(() -> findNewest(nodes.stream().filter(this::hasFiles).map(PlacementNode::node))
-                            .flatMap(newest ->
-                                    filter(nodes, node -> node.nodeId().equals(newest.getId()))))
-                    .or(() -> filter(nodes, this::hasFiles))
+                    .or(() -> filter(nodes, node -> hasFiles(node) && directoryOn(node).filter(this::isOutdated).isEmpty()))
+                    .or(() -> filter(nodes, node -> !hasFiles(node)))
                     .orElse(nodes);
         }
-        boolean mayHaveData = mayHaveFiles(last.get());
-        Predicate<PlacementNode> isLast =
-                node -> node.nodeId().equals(last.get().getId());
+        if (lastNodes.size() > 1) {
+            return filter(nodes, this::hasCopy).orElse(List.of());
+        }
+        boolean mayHaveData = mayHaveFiles(lastNodes.get(0));
+        Predicate<PlacementNode> isLast = node -> node.nodeId().equals(lastNodes.get(0).getId());
         return filter(nodes, node -> mayHaveData && isLast.test(node))
                 .or(() -> filter(nodes, this::hasCopy))
                 // Without its files, the service starts again, but never on an outdated directory.
@@ -52,30 +81,42 @@ record EarlierDirectories(SourceCopies copies, MountSource source) {
                 .orElse(List.of());
     }
 
-    /** Returns the node on which an earlier service has last left files for a new replica. */
-    Optional<Node> findLastNode() {
+    /** Returns the nodes on which earlier services have last left files for a new replica. The user must choose among several. */
+    List<Node> findLastNodes() {
         MountSources sources = new MountSources(copies.view());
         if (sources.lastUse(copies.task(), source).isPresent() || sources.mayStartEmpty(copies.task())) {
-            return Optional.empty();
+            return List.of();
         }
-        Stream<Node> removed =
-                copies.view().cluster().stream().flatMap(cluster -> cluster.getFormerHostsList().stream());
-        return findNewest(Stream.concat(copies.view().nodes().all().stream(), removed))
-                .filter(node -> !copies.isSentAwayFrom(node));
+        List<Directory> newestFirst = directories.stream()
+                .filter(directory -> isOwn(directory) || mayHaveFiles(directory.node()))
+                .filter(directory -> !isOutdated(directory) && !copies.isSentAwayFrom(directory.node()))
+                .sorted(Comparator.comparing((Directory directory) -> directory.lastWriter().since()).reversed())
+                .toList();
+        boolean isEvident = !newestFirst.isEmpty() && isOwn(newestFirst.get(0));
+        return newestFirst.stream().limit(isEvident ? 1 : newestFirst.size()).map(Directory::node).toList();
     }
 
-    private Optional<Node> findNewest(Stream<Node> nodes) {
-        return nodes.filter(node -> writtenSince(node).isPresent())
-                .max(Comparator.comparing((Node node) -> writtenSince(node).orElseThrow())
-                        .thenComparing(this::hasResponded));
+    private boolean isOwn(Directory directory) {
+        return directory.lastWriter().service().equals(copies.task().getServiceAnnotations().getName());
+    }
+
+    /** Returns whether the directory's last writer has gone on to another node. */
+    private boolean isOutdated(Directory directory) {
+        Writer last = directory.lastWriter();
+        return directories.stream()
+                .flatMap(other -> other.writers().stream())
+                .anyMatch(writer -> writer.service().equals(last.service()) && writer.since().isAfter(last.since()));
     }
 
     /** Returns whether the node's files are neither older data of the service, nor the data of another service. */
     private boolean hasCopy(PlacementNode node) {
         return hasFiles(node)
                 && (copies.search().isShared(source, node.nodeId())
-                        || !new NodePaths(copies.view(), node.node()).mayBeCreated(source)
-                                && writtenSince(node.node()).isEmpty());
+                        || !new NodePaths(copies.view(), node.node()).mayBeCreated(source) && directoryOn(node).isEmpty());
+    }
+
+    private Optional<Directory> directoryOn(PlacementNode node) {
+        return directories.stream().filter(directory -> directory.node().getId().equals(node.nodeId())).findFirst();
     }
 
     private boolean mayHaveFiles(Node node) {
@@ -86,10 +127,6 @@ record EarlierDirectories(SourceCopies copies, MountSource source) {
 
     private static Optional<List<PlacementNode>> filter(List<PlacementNode> nodes, Predicate<PlacementNode> selected) {
         return Optional.of(nodes.stream().filter(selected).toList()).filter(found -> !found.isEmpty());
-    }
-
-    private Optional<Instant> writtenSince(Node node) {
-        return new NodePaths(copies.view(), node).writtenByPredecessorSince(source, copies.task());
     }
 
     private boolean hasResponded(Node node) {

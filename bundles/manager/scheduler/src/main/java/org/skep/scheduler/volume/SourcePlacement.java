@@ -1,5 +1,6 @@
 package org.skep.scheduler.volume;
 
+import java.util.stream.Collectors;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -146,8 +147,7 @@ public record SourcePlacement(View view, NodeIndex index, RecentFailures failure
             EarlierDirectories earlier = new EarlierDirectories(copies, source);
             preferred = earlier.select(preferred);
             if (preferred.isEmpty()) {
-                Node last = earlier.findLastNode().orElseThrow();
-                return new Blocked(copies.explainMissing(source, Optional.of(Names.of(last)), returnAdvice(last)), "");
+                return waitFor(earlier.findLastNodes(), copies, source);
             }
         }
         if (preferred.size() == suitable.size()
@@ -163,6 +163,16 @@ public record SourcePlacement(View view, NodeIndex index, RecentFailures failure
                         .thenComparingInt(node -> node.active(task.getServiceId()))
                         .thenComparingInt(PlacementNode::activeTasks)
                         .thenComparing(PlacementNode::nodeId)));
+    }
+
+    private static Blocked waitFor(List<Node> lastNodes, SourceCopies copies, MountSource source) {
+        String names = lastNodes.stream().map(Names::of).sorted().collect(Collectors.joining(", "));
+        return new Blocked(
+                lastNodes.size() == 1
+                        ? copies.explainMissing(source, Optional.of(names), returnAdvice(lastNodes.get(0)))
+                        : "removed services have left separate data in " + source + " on nodes " + names
+                                + "; choose one of these nodes with a constraint",
+                "");
     }
 
     private static boolean canTake(PlacementNode node, TaskRequirements requirements) {
