@@ -11,7 +11,11 @@ import java.util.regex.Pattern;
  */
 public record GatewayBridgeRules(List<String> subnets) {
     private static final String BRIDGE = "docker_gwbridge";
-    private static final Pattern ADDRESS = Pattern.compile(" -[sd] (\\S+)");
+    private static final Pattern ADDRESS = Pattern.compile(" (?:-[sd]|--(?:src|dst)-range) ([0-9./]+)");
+    private static final Pattern INTERFACE_PREFIX = Pattern.compile(" -[io] ([^\\s+]+)\\+");
+
+    /** A rule for a wider range, such as all private addresses, counts only if it can restrict the bridge's packets. */
+    private static final Pattern OTHER_TRAFFIC = Pattern.compile("^-A OUTPUT | -i | ! -[sd] | -j ACCEPT");
 
     /** The rules that Skep and the engine write. Engines before version 28 also use the chain FORWARD. */
     private static final Pattern GENERATED = Pattern.compile(String.join(
@@ -32,16 +36,16 @@ public record GatewayBridgeRules(List<String> subnets) {
         return listing.lines()
                 .filter(rule ->
                         rule.startsWith("-A ") && !GENERATED.matcher(rule).matches())
-                .filter(rule -> rule.contains(" " + BRIDGE + " ") || hasAddressOfBridge(rule))
+                .filter(rule -> rule.contains(" " + BRIDGE + " ") || INTERFACE_PREFIX.matcher(rule).results().anyMatch(prefix -> BRIDGE.startsWith(prefix.group(1))) || hasAddressOfBridge(rule))
                 .toList();
     }
 
     private boolean hasAddressOfBridge(String rule) {
         return ADDRESS.matcher(rule)
                 .results()
-                .flatMap(found -> Cidr.parse(found.group(1)).stream())
+                .flatMap(found -> Cidr.parseIpv4(found.group(1)).stream())
                 .anyMatch(address -> subnets.stream()
                         .flatMap(subnet -> Cidr.parse(subnet).stream())
-                        .anyMatch(subnet -> subnet.overlaps(address) && address.prefix() > 0));
+                        .anyMatch(subnet -> subnet.contains(address) || address.contains(subnet) && !OTHER_TRAFFIC.matcher(rule).find()));
     }
 }

@@ -16,6 +16,8 @@ class GatewayBridgeRulesTest {
                 "-A FORWARD -d 192.0.2.7/32 -i docker_gwbridge -j DROP",
                 "-A FORWARD -s 172.18.0.0/16 -d 192.0.2.7/32 -j DROP",
                 "-A DOCKER-USER -s 172.16.0.0/12 -j EGRESS",
+                "-A INPUT -i docker+ -p tcp -m tcp --dport 3306 -j DROP",
+                "-A DOCKER-USER -m iprange --src-range 172.18.0.2-172.18.0.200 -j DROP",
                 "-A SUB -o docker_gwbridge -j DROP",
                 "-A INPUT -i docker_gwbridge -j ACCEPT",
                 "-A PREROUTING -i docker_gwbridge -p tcp -j REDIRECT --to-ports 3128"
@@ -28,6 +30,9 @@ class GatewayBridgeRulesTest {
     @ValueSource(
             strings = {
                 "-A INPUT -s 172.20.5.0/24 -p tcp -m tcp --dport 22 -j ACCEPT",
+                "-A INPUT -s 172.16.0.0/12 -p tcp -m tcp --dport 22 -j ACCEPT",
+                "-A INPUT -s 172.16.0.0/12 -i eth0 -j DROP",
+                "-A OUTPUT ! -d 172.16.0.0/12 -p tcp -m tcp --dport 25 -j DROP",
                 "-A DOCKER-FORWARD -i docker_gwbridge -j ACCEPT",
                 "-A FORWARD -o docker_gwbridge -j DOCKER",
                 "-A FORWARD -i docker_gwbridge ! -o docker_gwbridge -j ACCEPT",
