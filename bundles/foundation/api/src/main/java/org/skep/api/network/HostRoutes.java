@@ -34,6 +34,7 @@ public final class HostRoutes {
      */
     private static final int MAX_DEFAULT_ROUTE_PREFIX = 1;
 
+    private static final String LINK_LOCAL = "169.254.0.0/16";
     private static final int IPV6_BYTES = 16;
 
     private final Path procNet;
@@ -81,11 +82,11 @@ public final class HostRoutes {
                 .toList();
     }
 
-    /** Returns whether the subnet overlaps one of the ranges. A subnet that cannot be parsed counts as an overlap. */
+    /** Returns whether the subnet overlaps one of the ranges, or the link-local addresses. A subnet that cannot be parsed counts as an overlap. */
     public static boolean overlap(List<String> ranges, String subnet) {
         return !subnet.isEmpty()
                 && Cidr.parse(subnet)
-                        .map(parsed -> ranges.stream()
+                        .map(parsed -> Stream.concat(ranges.stream(), Stream.of(LINK_LOCAL))
                                 .flatMap(range -> Cidr.parse(range).stream())
                                 .anyMatch(parsed::overlaps))
                         .orElse(true);

@@ -471,7 +471,7 @@ class AuthorizationTest extends AuthorizationTestBase {
     }
 
     @ParameterizedTest
-    @CsvSource({"OPERATOR, 192.0.2.128/25, FORBIDDEN", "OPERATOR, 198.51.100.0/24, ''", "ADMIN, 192.0.2.128/25, ''"})
+    @CsvSource({"OPERATOR, 192.0.2.128/25, FORBIDDEN", "OPERATOR, 169.254.51.0/24, FORBIDDEN", "OPERATOR, 198.51.100.0/24, ''", "ADMIN, 192.0.2.128/25, ''"})
     void restrictedOperatorCannotGiveABridgeTheAddressesOfAHost(Role role, String subnet, String outcome)
             throws InterruptedException {
         Node.Builder node = Node.newBuilder().setId("lan");
