@@ -46,7 +46,7 @@ final class Haproxy {
 
     private final ProxyFiles files;
     private final String searchPath;
-    private final ProxyUpdater updater;
+    private ProxyUpdater updater;
 
     Haproxy(ProxyFiles files) {
         this(files, defaultSearchPath());
@@ -75,6 +75,8 @@ final class Haproxy {
                 && updater.update(running.get(), plan)) {
             return;
         }
+        // A new process can have the socket of a process that has ended.
+        updater = new ProxyUpdater(files);
         try {
             launch(config, plan, name, running);
         } catch (IOException e) {

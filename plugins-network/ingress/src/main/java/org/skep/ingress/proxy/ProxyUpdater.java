@@ -1,5 +1,6 @@
 package org.skep.ingress.proxy;
 
+import java.util.Optional;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,25 +16,19 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.skep.ingress.certificate.HostCertificate;
 
-/**
- * Changes the servers, certificates and routes of a running HAProxy. Each update reads the state from HAProxy, so an
- * update also repairs an earlier update that failed or was interrupted. Not thread-safe.
- */
+/** Changes the servers, certificates and routes of a running HAProxy. Not thread-safe. */
 final class ProxyUpdater {
 
     /** HAProxy 2.6 can crash if a server is deleted while a request still refers to the server. */
     private static final Duration DELETE_DELAY = Duration.ofMinutes(10);
 
-    // Columns of "show servers state".
-    private static final int BACKEND_COLUMN = 1;
-    private static final int SERVER_COLUMN = 3;
-    private static final int ADMIN_STATE_COLUMN = 6;
-    private static final int WEIGHT_COLUMN = 7;
-
     private final ProxyFiles files;
 
     /** When each server was first found disabled, by {@link System#nanoTime}. */
     private final Map<String, Long> disabledSince = new HashMap<>();
+
+    /** Empty after an update that failed or was interrupted, so that the next update repairs the process. */
+    private Optional<ProxyState> known = Optional.empty();
 
     ProxyUpdater(ProxyFiles files) {
         this.files = files;
@@ -41,10 +36,10 @@ final class ProxyUpdater {
 
     /** Returns false, without a change, if the process has too few free backends for the plan. */
     boolean update(AdminSocket socket, ProxyPlan plan) throws IOException {
-        Map<String, String> routes = readMap(socket, files.routeMap());
-        Map<String, String> weights = new HashMap<>();
-        Map<String, Boolean> servers = readServers(socket, weights);
-        Map<String, String> backends = assignBackends(socket, plan, routes, servers);
+        Optional<ProxyState> last = known.filter(state -> state.socket().equals(socket));
+        known = Optional.empty();
+        ProxyState state = last.isPresent() ? last.get() : ProxyState.read(socket, files);
+        Map<String, String> backends = assignBackends(state, plan);
         if (!backends.keySet().containsAll(plan.pools().keySet())) {
             return false;
         }
@@ -57,76 +52,45 @@ final class ProxyUpdater {
         // Add before the maps change, and remove afterwards, so that every route always has its servers. A canary gets
         // no more than its share in between: higher weights apply before it is added, and lower weights after it is
         // removed.
-        setWeights(socket, desired, weights, change -> change > 0);
-        enableServers(socket, desired, servers);
+        setWeights(state, desired, change -> change > 0);
+        enableServers(state, desired);
         // A route gets its options before the route is served, and an option gets its users and clients first.
         Map<RuleMap, Map<String, String>> options = plan.optionMaps().entries();
-        Map<RuleMap, Map<String, String>> oldOptions = new EnumMap<>(RuleMap.class);
         for (RuleMap map :
                 List.of(RuleMap.PASSWORDS, RuleMap.CLIENTS, RuleMap.PATHS, RuleMap.IDLE_SERVERS, RuleMap.OPTIONS)) {
-            oldOptions.put(map, readMap(socket, files.map(map)));
-            putEntries(socket, files.map(map), oldOptions.get(map), options.get(map));
+            putEntries(state, files.map(map), options.get(map));
         }
-        updateMap(socket, files.routeMap(), routes, plan.routeMap(backends));
-        disableServers(socket, desired.keySet(), servers);
-        setWeights(socket, desired, weights, change -> change < 0);
+        updateMap(state, files.routeMap(), plan.routeMap(backends));
+        disableServers(state, desired.keySet());
+        setWeights(state, desired, change -> change < 0);
         // The map of hosts enables the redirects to HTTPS, so the certificates come first.
-        Set<String> loaded = readCertificates(socket);
-        addCertificates(socket, plan, loaded);
-        updateMap(socket, files.hostMap(), readMap(socket, files.hostMap()), plan.hosts());
-        removeCertificates(socket, plan, loaded);
+        addCertificates(state, plan);
+        updateMap(state, files.hostMap(), plan.hosts());
+        removeCertificates(state, plan);
         for (RuleMap map : RuleMap.values()) {
-            removeEntries(socket, files.map(map), oldOptions.get(map), options.get(map));
+            removeEntries(state, files.map(map), options.get(map));
         }
+        known = Optional.of(state);
         return true;
     }
 
-    private static Map<String, String> readMap(AdminSocket socket, Path map) throws IOException {
-        Map<String, String> entries = new HashMap<>();
-        for (List<String> row : socket.table("show map " + map)) {
-            if (row.size() != 3 || !row.get(0).startsWith("0x")) {
-                throw new IOException("HAProxy cannot list " + map + ": " + String.join(" ", row));
-            }
-            entries.put(row.get(1), row.get(2));
-        }
-        return entries;
-    }
-
-    /** Returns whether each server is enabled, by {@code BACKEND/SERVER}, and adds each server's weight to the map. */
-    private static Map<String, Boolean> readServers(AdminSocket socket, Map<String, String> weights)
-            throws IOException {
-        Map<String, Boolean> servers = new HashMap<>();
-        for (List<String> row : socket.table("show servers state")) {
-            if (row.size() > WEIGHT_COLUMN && row.get(BACKEND_COLUMN).startsWith(HaproxyConfig.BACKEND_PREFIX)) {
-                boolean enabled = row.get(ADMIN_STATE_COLUMN).equals("0");
-                String name = row.get(BACKEND_COLUMN) + "/" + row.get(SERVER_COLUMN);
-                servers.put(name, enabled);
-                weights.put(name, row.get(WEIGHT_COLUMN));
-            }
-        }
-        return servers;
-    }
-
     /** Returns the backend of each pool. A pool keeps its backend, and a new pool gets a backend that is not in use. */
-    private static Map<String, String> assignBackends(
-            AdminSocket socket, ProxyPlan plan, Map<String, String> routes, Map<String, Boolean> servers)
-            throws IOException {
+    private Map<String, String> assignBackends(ProxyState state, ProxyPlan plan) throws IOException {
         Map<String, String> backends = new HashMap<>();
         Set<String> used = new HashSet<>();
-        for (String value : routes.values()) {
+        for (String value : state.entries(files.routeMap()).values()) {
             used.add(RouteAction.backendOf(value));
             if (plan.pools().containsKey(RouteAction.poolOf(value))) {
                 backends.put(RouteAction.poolOf(value), RouteAction.backendOf(value));
             }
         }
-        servers.forEach((server, enabled) -> {
+        state.servers().forEach((server, enabled) -> {
             if (enabled) {
                 used.add(server.substring(0, server.indexOf('/')));
             }
         });
-        Deque<String> free = socket.table("show backend").stream()
-                .map(row -> row.get(0))
-                .filter(name -> name.startsWith(HaproxyConfig.BACKEND_PREFIX) && !used.contains(name))
+        Deque<String> free = state.backends().stream()
+.filter(name -> !used.contains(name))
                 .collect(Collectors.toCollection(ArrayDeque::new));
         for (String pool : plan.pools().keySet()) {
             if (!backends.containsKey(pool) && !free.isEmpty()) {
@@ -136,89 +100,87 @@ final class ProxyUpdater {
         return backends;
     }
 
-    private static void enableServers(AdminSocket socket, Map<String, Server> desired, Map<String, Boolean> servers)
-            throws IOException {
+    private static void enableServers(ProxyState state, Map<String, Server> desired) throws IOException {
+        AdminSocket socket = state.socket();
         for (Map.Entry<String, Server> entry : desired.entrySet()) {
             String name = entry.getKey();
-            if (!servers.containsKey(name)) {
+            if (!state.servers().containsKey(name)) {
                 socket.change("add server " + name + " " + entry.getValue().arguments(), "New server registered");
+                state.weights().put(name, entry.getValue().weight());
             }
-            if (!servers.getOrDefault(name, false)) {
+            if (!state.servers().getOrDefault(name, false)) {
                 socket.change("enable health " + name, "");
                 socket.change("enable server " + name, "");
+                state.servers().put(name, true);
             }
         }
     }
 
-    private static void setWeights(
-            AdminSocket socket, Map<String, Server> desired, Map<String, String> weights, IntPredicate applies)
+    private static void setWeights(ProxyState state, Map<String, Server> desired, IntPredicate applies)
             throws IOException {
         for (Map.Entry<String, Server> entry : desired.entrySet()) {
-            String current = weights.get(entry.getKey());
+            Integer current = state.weights().get(entry.getKey());
             int weight = entry.getValue().weight();
-            if (current != null && applies.test(weight - Integer.parseInt(current))) {
-                socket.change("set weight " + entry.getKey() + " " + weight, "");
+            if (current != null && applies.test(weight - current)) {
+                state.socket().change("set weight " + entry.getKey() + " " + weight, "");
+                state.weights().put(entry.getKey(), weight);
             }
         }
     }
 
     /** A disabled server receives no new requests, and keeps its open connections. */
-    private void disableServers(AdminSocket socket, Set<String> desired, Map<String, Boolean> servers)
-            throws IOException {
+    private void disableServers(ProxyState state, Set<String> desired) throws IOException {
         long now = System.nanoTime();
+        Map<String, Boolean> servers = state.servers();
         disabledSince.keySet().removeIf(name -> desired.contains(name) || servers.getOrDefault(name, true));
-        for (Map.Entry<String, Boolean> server : servers.entrySet()) {
-            String name = server.getKey();
-            if (desired.contains(name)) {
-                continue;
-            }
+        for (String name : without(servers.keySet(), desired)) {
             long since = disabledSince.computeIfAbsent(name, any -> now);
-            if (server.getValue()) {
-                socket.change("disable server " + name, "");
-            } else if (now - since > DELETE_DELAY.toNanos()) {
-                // HAProxy refuses while the server has connections. A later update tries again.
-                socket.run("del server " + name);
+            if (servers.get(name)) {
+                state.socket().change("disable server " + name, "");
+                servers.put(name, false);
+            } else if (now - since > DELETE_DELAY.toNanos()
+                    // HAProxy refuses while the server has connections. A later update tries again.
+                    && state.socket().run("del server " + name).contains("Server deleted")) {
+                servers.remove(name);
+                state.weights().remove(name);
             }
         }
     }
 
-    private static void updateMap(
-            AdminSocket socket, Path map, Map<String, String> current, Map<String, String> desired) throws IOException {
-        putEntries(socket, map, current, desired);
-        removeEntries(socket, map, current, desired);
+    private static void updateMap(ProxyState state, Path map, Map<String, String> desired) throws IOException {
+        putEntries(state, map, desired);
+        removeEntries(state, map, desired);
     }
 
-    private static void putEntries(
-            AdminSocket socket, Path map, Map<String, String> current, Map<String, String> desired) throws IOException {
+    private static void putEntries(ProxyState state, Path map, Map<String, String> desired) throws IOException {
+        Map<String, String> current = state.entries(map);
         for (Map.Entry<String, String> entry : desired.entrySet()) {
-            if (!entry.getValue().equals(current.get(entry.getKey()))) {
-                String verb = current.containsKey(entry.getKey()) ? "set" : "add";
-                socket.change(verb + " map " + map + " " + entry.getKey() + " " + entry.getValue(), "");
+            String previous = current.put(entry.getKey(), entry.getValue());
+            if (!entry.getValue().equals(previous)) {
+                String verb = previous == null ? "add" : "set";
+                state.socket().change(verb + " map " + map + " " + entry.getKey() + " " + entry.getValue(), "");
             }
         }
     }
 
-    private static void removeEntries(
-            AdminSocket socket, Path map, Map<String, String> current, Map<String, String> desired) throws IOException {
-        for (String key : current.keySet()) {
-            if (!desired.containsKey(key)) {
-                socket.change("del map " + map + " " + key, "");
-            }
+    private static void removeEntries(ProxyState state, Path map, Map<String, String> desired) throws IOException {
+        Map<String, String> current = state.entries(map);
+        for (String key : without(current.keySet(), desired.keySet())) {
+            state.socket().change("del map " + map + " " + key, "");
+            current.remove(key);
         }
     }
 
-    private Set<String> readCertificates(AdminSocket socket) throws IOException {
-        return socket.table("show ssl crt-list " + files.certificateList()).stream()
-                .map(row -> row.get(0))
-                .filter(file -> !file.equals(files.placeholderCertificate().toString()))
-                .collect(Collectors.toSet());
+    private static List<String> without(Set<String> all, Set<String> kept) {
+        return all.stream().filter(name -> !kept.contains(name)).toList();
     }
 
     /** A renewed certificate is a new entry, so a host name has a certificate at all times. */
-    private void addCertificates(AdminSocket socket, ProxyPlan plan, Set<String> loaded) throws IOException {
+    private void addCertificates(ProxyState state, ProxyPlan plan) throws IOException {
+AdminSocket socket = state.socket();
         for (Map.Entry<String, HostCertificate> entry : plan.certificates().entrySet()) {
             String file = files.certificate(entry.getValue()).toString();
-            if (loaded.contains(file)) {
+            if (!state.certificates().add(file)) {
                 continue;
             }
             try {
@@ -244,15 +206,14 @@ final class ProxyUpdater {
         }
     }
 
-    private void removeCertificates(AdminSocket socket, ProxyPlan plan, Set<String> loaded) throws IOException {
+    private void removeCertificates(ProxyState state, ProxyPlan plan) throws IOException {
         Set<String> desired = plan.certificates().values().stream()
                 .map(certificate -> files.certificate(certificate).toString())
                 .collect(Collectors.toSet());
-        for (String file : loaded) {
-            if (!desired.contains(file)) {
-                socket.change("del ssl crt-list " + files.certificateList() + " " + file, "deleted in");
-                socket.change("del ssl cert " + file, "deleted!");
-            }
+        for (String file : without(state.certificates(), desired)) {
+            state.socket().change("del ssl crt-list " + files.certificateList() + " " + file, "deleted in");
+            state.socket().change("del ssl cert " + file, "deleted!");
+            state.certificates().remove(file);
         }
     }
 }

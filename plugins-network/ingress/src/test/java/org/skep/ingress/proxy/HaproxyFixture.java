@@ -61,6 +61,7 @@ abstract class HaproxyFixture {
     EchoTask first;
     EchoTask second;
     ProxyFiles files;
+    Haproxy haproxy;
 
     @BeforeEach
     void start() throws IOException {
@@ -69,6 +70,7 @@ abstract class HaproxyFixture {
         httpPort = FreePort.next();
         httpsPort = httpPort + 1;
         files = new ProxyFiles(directory.resolve("proxy"));
+        haproxy = new Haproxy(files);
         tasks.put("first", first.asTaskOf("web"));
         tasks.put("second", second.asTaskOf("api"));
         route("web", "a.test:80");
@@ -87,9 +89,8 @@ abstract class HaproxyFixture {
                 .add(new Site.Binding(service, service, route));
     }
 
-    /** Uses a new instance each time, as a restarted daemon does. */
     void apply() throws IOException, InterruptedException {
-        new Haproxy(files).apply(plan());
+        haproxy.apply(plan());
     }
 
     ProxyPlan plan() {

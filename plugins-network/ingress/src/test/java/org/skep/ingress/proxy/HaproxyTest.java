@@ -168,6 +168,22 @@ class HaproxyTest extends HaproxyFixture {
     }
 
     @Test
+    void readsTheRoutesOfTheProcessOnlyOncePerDaemon() throws Exception {
+        apply();
+        apply();
+        AdminSocket socket = haproxy.findRunning().orElseThrow();
+        socket.change("add map " + files.hostMap() + " foreign.test http", "");
+        route("api", "b.test:80");
+        apply();
+        assertThat(socket.run("show map " + files.hostMap())).contains("b.test", "foreign.test");
+
+        haproxy = new Haproxy(files);
+        route("api", "c.test:80");
+        apply();
+        assertThat(socket.run("show map " + files.hostMap())).contains("b.test", "c.test").doesNotContain("foreign");
+    }
+
+    @Test
     void webSocketSurvivesChangesAndAReload() throws Exception {
         apply();
         List<Path> sockets = sockets();
@@ -207,7 +223,7 @@ class HaproxyTest extends HaproxyFixture {
     void reloadsOnceAfterTheProgramIsUpgraded() throws Exception {
         Path installed = Path.of(new Haproxy(files).findProgram());
         Path program = Files.copy(installed, directory.resolve("haproxy"));
-        Haproxy haproxy = new Haproxy(files, directory.toString());
+        haproxy = new Haproxy(files, directory.toString());
         haproxy.apply(plan());
         List<Path> original = sockets();
 
