@@ -365,6 +365,13 @@ class DataPlaneTest {
     }
 
     @Test
+    void readsNoEntriesOfANewNetwork() throws Exception {
+        plane.ensure(map(), TwoHostSwarm.FRONT);
+
+        assertThat(machine.takeCommands()).contains("fdb replace").doesNotContain("fdb show", "neigh show", "addr show");
+    }
+
+    @Test
     void cleansUpAfterFailedSetup() {
         machine.failingCommands.add("link set sv9100001 master");
         assertThatThrownBy(() -> plane.ensure(map(), TwoHostSwarm.FRONT)).isInstanceOf(SkepException.class);

@@ -108,8 +108,15 @@ public final class FakeMachine implements HostSystem, BridgeNetworks, ContainerM
             throw SkepException.external(COMMAND_FAILED, command[0] + ": not found", "", null);
         }
         String words = String.join(" ", command);
-        if (failingCommands.stream().anyMatch((input.isEmpty() ? words : input)::startsWith)) {
-            throw SkepException.external(COMMAND_FAILED, command[0] + ": not permitted", "", null);
+        for (String failing : failingCommands) {
+            int position = ("\n" + (input.isEmpty() ? words : input)).indexOf("\n" + failing);
+            if (position > 0) {
+                // The earlier lines of a batch take effect.
+                run(input.substring(0, position), command);
+            }
+            if (position >= 0) {
+                throw SkepException.external(COMMAND_FAILED, command[0] + ": not permitted", "", null);
+            }
         }
         told.add(input.isEmpty() ? words + "\n" : input);
         if (command[0].equals("nft")) {
@@ -146,10 +153,10 @@ public final class FakeMachine implements HostSystem, BridgeNetworks, ContainerM
         }
         if (command[0].equals("iptables-restore")) {
             filter.removeIf(rule -> rule.startsWith("-A SKEP"));
-            input.lines().filter(line -> line.startsWith("-A ")).forEach(filter::add);
-        }
-        if (words.startsWith("iptables -w -I ")) {
-            filter.add("-A " + words.substring("iptables -w -I ".length()));
+            input.lines()
+                    .map(line -> line.replace("-I INPUT", "-A INPUT"))
+                    .filter(line -> line.startsWith("-A "))
+                    .forEach(filter::add);
         }
         return switch (words) {
             case "nft list chains ip6" -> ipv6Table ? "table ip6 skep {\n" : "";

@@ -90,16 +90,11 @@ public final class Firewall {
     }
 
     private void applyAcceptRules(List<String> rules) throws InterruptedException {
-        replaceIptablesChains("", rules);
         List<String> current = listIptablesRules();
-        if (!current.contains(INPUT_JUMP)) {
-            host.run("", "iptables", "-w", "-I", "INPUT", "-j", INPUT_CHAIN);
-        }
         ForwardJumps jumps = new ForwardJumps(current);
+        String inputJump = current.contains(INPUT_JUMP) ? "" : INPUT_JUMP.replace("-A ", "-I ") + "\n";
+        replaceIptablesChains(inputJump + lines(jumps.repairs()), rules);
         warnings = jumps.hasUserChain() ? List.of() : unsupportedFirewallWarnings();
-        if (!jumps.repairs().isEmpty()) {
-            host.run("*filter\n" + lines(jumps.repairs()) + "COMMIT\n", "iptables-restore", "-w", "--noflush");
-        }
     }
 
     private static String lines(List<String> commands) {

@@ -49,6 +49,9 @@ public final class OverlayLinks {
     /** The indexes of the interfaces that were set up, by name. */
     private final Map<String, Integer> interfaceIndexes = new HashMap<>();
 
+    /** The names of the new VXLAN interfaces, which have no entries to read. */
+    private final Set<String> withoutEntries = new HashSet<>();
+
     private record Written(DataPlaneConfig config, Set<ServiceRules> services) {}
 
     public OverlayLinks(HostSystem host) {
@@ -85,14 +88,6 @@ public final class OverlayLinks {
         written.remove(overlay.networkId());
         String bridge = overlay.bridge();
         String tunnel = overlay.tunnel();
-        // Other hosts derive the bridge's MAC address from its IP address.
-        host.run(
-                "link set " + bridge + " address " + MacAddresses.of(overlay.address()) + "\n"
-                        // Virtual IPs need netfilter. Enable it on this bridge only, not on the host's other bridges.
-                        + "link set " + bridge + " type bridge nf_call_iptables 1\n",
-                "ip",
-                "-batch",
-                "-");
         if (overlay.ingress()) {
             // route_localnet lets replies reach clients that connected to 127.0.0.1. The firewall drops external
             // packets for that address.
@@ -104,17 +99,26 @@ public final class OverlayLinks {
                 .map(address -> "local " + address.hostAddress() + " "
                         + (overlay.boundToWireGuard() ? overlay.deviceArgument("dev") : ""))
                 .orElse("");
+        if (!host.exists(IPV4_CONF.resolve(tunnel))) {
+            withoutEntries.add(tunnel);
+        }
+        String create = "";
         if (!tunnelMatches(overlay, mtu, localArguments)) {
             deleteInterface(tunnel);
-            host.run(
-                    "link add " + tunnel + " mtu " + mtu + " type vxlan id " + overlay.vni() + " dstport "
-                            + overlay.port() + " " + localArguments + "nolearning proxy\n",
-                    "ip",
-                    "-batch",
-                    "-");
+            create = "link add " + tunnel + " mtu " + mtu + " type vxlan id " + overlay.vni() + " dstport "
+                    + overlay.port() + " " + localArguments + "nolearning proxy\n";
         }
-        host.run("link set " + tunnel + " master " + bridge + " up\n", "ip", "-batch", "-");
-        host.run("link set dev " + tunnel + " learning off flood off mcast_flood off\n", "bridge", "-batch", "-");
+        // Other hosts derive the bridge's MAC address from its IP address.
+        host.run(
+                "link set " + bridge + " address " + MacAddresses.of(overlay.address()) + "\n"
+                        // Virtual IPs need netfilter. Enable it on this bridge only, not on the host's other bridges.
+                        + "link set " + bridge + " type bridge nf_call_iptables 1\n"
+                        + create
+                        + "link set " + tunnel + " master " + bridge + " up\n"
+                        + "link set " + tunnel + " type bridge_slave learning off flood off mcast_flood off\n",
+                "ip",
+                "-batch",
+                "-");
         for (String name : List.of(bridge, tunnel)) {
             host.interfaceIndex(name).ifPresent(index -> interfaceIndexes.put(name, index));
         }
@@ -153,6 +157,7 @@ public final class OverlayLinks {
     public boolean tearDown(int vni) throws InterruptedException {
         written.clear();
         deleteInterface(OverlayNetwork.tunnel(vni));
+        withoutEntries.remove(OverlayNetwork.tunnel(vni));
         interfaceIndexes.remove(OverlayNetwork.bridge(vni));
         interfaceIndexes.remove(OverlayNetwork.tunnel(vni));
         return true;
@@ -184,6 +189,9 @@ public final class OverlayLinks {
                                 /* writeAll= */ false,
                                 overlay,
                                 batches);
+            } else if (withoutEntries.remove(overlay.tunnel())) {
+                ForwardingEntries.of(config, services, overlay)
+                        .appendChangesFrom(new ForwardingEntries(Map.of(), Set.of()), /* writeAll= */ true, overlay, batches);
             } else {
                 ForwardingEntries before = previous == null
                         ? read(overlay)

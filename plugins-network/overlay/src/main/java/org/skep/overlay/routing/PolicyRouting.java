@@ -104,14 +104,14 @@ public final class PolicyRouting {
     public void setUp(OverlayNetwork overlay) throws InterruptedException {
         routedNetworks =
                 routedNetworks.stream().filter(known -> !known.equals(overlay)).collect(Collectors.toSet());
-        addLink();
+        if (host.interfaceIndex(LINK).isEmpty()) {
+            batch(Family.IPV4, linkCommands());
+        }
     }
 
-    private void addLink() throws InterruptedException {
+    private String linkCommands() {
         String create = host.exists(IPV4_CONF.resolve(LINK)) ? "" : "link add " + LINK + " type bridge\n";
-        batch(
-                Family.IPV4,
-                create + "addr replace " + SOURCE + "/32 dev " + LINK + " scope link\nlink set " + LINK + " up\n");
+        return create + "addr replace " + SOURCE + "/32 dev " + LINK + " scope link\nlink set " + LINK + " up\n";
     }
 
     /**
@@ -123,7 +123,6 @@ public final class PolicyRouting {
                 .filter(overlay -> !routedNetworks.contains(overlay))
                 .toList();
         if (!added.isEmpty()) {
-            addLink();
             for (Family family : Family.values()) {
                 if (added.stream().anyMatch(overlay -> family.subnet(overlay).isPresent())) {
                     moveRoutes(family, added);
@@ -134,7 +133,7 @@ public final class PolicyRouting {
     }
 
     private void moveRoutes(Family family, List<OverlayNetwork> overlays) throws InterruptedException {
-        String ruleListing = batch(family, "rule show\n");
+        String ruleListing = batch(family, (family == Family.IPV4 ? linkCommands() : "") + "rule show\n");
         StringBuilder lines = new StringBuilder();
         family.rules.stream()
                 .filter(rule -> !rule.isIn(ruleListing))
