@@ -1,5 +1,11 @@
 package org.skep.overlay;
 
+import java.nio.charset.StandardCharsets;
+import java.net.URLEncoder;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateNetworkCmd;
 import com.github.dockerjava.api.exception.ConflictException;
@@ -34,93 +40,77 @@ final class EngineBridges implements BridgeNetworks {
     /** The iptables error when a chain that the engine expects has been deleted. */
     private static final String MISSING_CHAIN_ERROR = "No chain/target/match by that name";
 
-    /** The minor API version of Engine 28. */
-    private static final int ENGINE_28_API = 48;
+    private final EngineJson engine;
 
-    private final DockerClient engine;
-
-    EngineBridges(DockerClient engine) {
+    EngineBridges(EngineJson engine) {
         this.engine = engine;
     }
 
     @Override
     public Map<String, Bridge> list() {
         Map<String, Bridge> bridges = new HashMap<>();
-        callEngine("", () -> engine.listNetworksCmd()
-                        .withFilter("label", List.of(VNI_LABEL))
-                        .exec())
-                .forEach(network -> bridges.put(
-                        network.getLabels().get(NETWORK_ID_LABEL),
-                        new Bridge(
-                                network.getId(),
-                                Integer.parseInt(network.getLabels().get(VNI_LABEL)))));
+        String filters = URLEncoder.encode("{\"label\":[\"" + VNI_LABEL + "\"]}", StandardCharsets.UTF_8);
+        for (JsonNode network : callEngine("", () -> engine.get("/networks?filters=" + filters))) {
+            JsonNode labels = network.path("Labels");
+            bridges.put(
+                    labels.path(NETWORK_ID_LABEL).asText(),
+                    new Bridge(network.path("Id").asText(), Integer.parseInt(labels.path(VNI_LABEL).asText())));
+        }
         return bridges;
     }
 
     @Override
     public void create(NetworkDescription network, OverlayNetwork overlay, int mtu) {
         String name = overlay.name();
-        CreateNetworkCmd command = command(network, overlay, mtu).withName(name);
+        ObjectNode request = request(network, overlay, mtu);
         callEngine("network " + network.name() + ": ", () -> {
             try {
-                return command.exec().getId();
+                return engine.post("/networks/create", request);
             } catch (ConflictException e) {
-                Network existing =
-                        engine.inspectNetworkCmd().withNetworkId(name).exec();
+                JsonNode existing = engine.get("/networks/" + URLEncoder.encode(name, StandardCharsets.UTF_8));
                 if (matches(existing, overlay)) {
-                    return existing.getId();
+                    return existing;
                 }
-                if (!existing.getLabels().containsKey(VNI_LABEL) || !remove(existing.getId())) {
+                if (!existing.path("Labels").has(VNI_LABEL) || !remove(existing.path("Id").asText())) {
                     throw SkepException.state(
                             "NETWORK_NAME_TAKEN",
                             "the Docker Engine already has a different network named " + name,
                             "remove that network from the engine, or use another network name");
                 }
-                return command.exec().getId();
+                return engine.post("/networks/create", request);
             }
         });
     }
 
-    private CreateNetworkCmd command(NetworkDescription network, OverlayNetwork overlay, int mtu) {
-        Map<String, String> labels = new HashMap<>(network.labels());
-        labels.put(NETWORK_ID_LABEL, network.id());
-        labels.put(VNI_LABEL, String.valueOf(overlay.vni()));
-        List<Ipam.Config> pools = new ArrayList<>();
-        pools.add(new Ipam.Config()
-                .withSubnet(overlay.address().network().toString())
-                .withGateway(overlay.address().hostAddress())
-                .withIpRange(engineIpRange(overlay)));
-        overlay.ipv6()
-                .ifPresent(address -> pools.add(new Ipam.Config()
-                        .withSubnet(ipv6Subnet(network))
-                        .withGateway(address.hostAddress())
-                        .withIpRange(overlay.ipv6ContainerRange()
-                                .orElse(address.asHost())
-                                .toExpandedString())));
-        Map<String, String> options = new HashMap<>();
+    private ObjectNode request(NetworkDescription network, OverlayNetwork overlay, int mtu) {
+        ObjectNode request = JsonNodeFactory.instance
+                .objectNode()
+                .put("Name", overlay.name())
+                .put("CheckDuplicate", true)
+                .put("Driver", "bridge")
+                .put("Internal", network.internal())
+                .put("EnableIPv6", overlay.ipv6().isPresent());
+        ObjectNode labels = request.putObject("Labels");
+        network.labels().forEach(labels::put);
+        labels.put(NETWORK_ID_LABEL, network.id()).put(VNI_LABEL, String.valueOf(overlay.vni()));
+        ArrayNode pools = request.putObject("IPAM").putArray("Config");
+        pools.addObject()
+                .put("Subnet", overlay.address().network().toString())
+                .put("Gateway", overlay.address().hostAddress())
+                .put("IPRange", engineIpRange(overlay));
+        overlay.ipv6().ifPresent(address -> pools.addObject()
+                .put("Subnet", ipv6Subnet(network))
+                .put("Gateway", address.hostAddress())
+                .put("IPRange", overlay.ipv6ContainerRange().orElse(address.asHost()).toExpandedString()));
+        ObjectNode options = request.putObject("Options");
         options.put("com.docker.network.bridge.name", overlay.bridge());
         options.put("com.docker.network.driver.mtu", String.valueOf(mtu));
-        if (overlay.ingress() && !network.internal() && isEngine28OrLater()) {
+        if (overlay.ingress() && !network.internal() && callEngine("", engine::isEngine28OrLater)) {
             // Turn off the engine's filtering, because the nftables backend of Engine 29 would drop connections to
             // published ports. Engine 27 and earlier reject this value.
             options.put("com.docker.network.bridge.gateway_mode_ipv4", "nat-unprotected");
         }
-        return engine.createNetworkCmd()
-                .withCheckDuplicate(true)
-                .withDriver("bridge")
-                .withInternal(network.internal())
-                .withLabels(labels)
-                .withOptions(options)
-                .withEnableIpv6(overlay.ipv6().isPresent())
-                .withIpam(new Ipam().withConfig(pools));
-    }
-
-    private boolean isEngine28OrLater() {
-        return callEngine("", () -> isEngine28OrLater(engine));
-    }
-
-    static boolean isEngine28OrLater(DockerClient engine) {
-        return Integer.parseInt(engine.versionCmd().exec().getApiVersion().split("\\.")[1]) >= ENGINE_28_API;
+        return request;
     }
 
     private static String ipv6Subnet(NetworkDescription network) {
@@ -139,11 +129,11 @@ final class EngineBridges implements BridgeNetworks {
         return overlay.containerRange().orElse(overlay.address().asHost()).toString();
     }
 
-    private static boolean matches(Network existing, OverlayNetwork overlay) {
-        return overlay.networkId().equals(existing.getLabels().get(NETWORK_ID_LABEL))
-                && existing.getIpam().getConfig().stream()
-                        .anyMatch(pool -> overlay.address().hostAddress().equals(pool.getGateway())
-                                && engineIpRange(overlay).equals(pool.getIpRange()));
+    private static boolean matches(JsonNode existing, OverlayNetwork overlay) {
+        return overlay.networkId().equals(existing.path("Labels").path(NETWORK_ID_LABEL).asText())
+                && existing.at("/IPAM/Config").valueStream()
+                        .anyMatch(pool -> overlay.address().hostAddress().equals(pool.path("Gateway").asText())
+                                && engineIpRange(overlay).equals(pool.path("IPRange").asText()));
     }
 
     @Override
@@ -153,7 +143,7 @@ final class EngineBridges implements BridgeNetworks {
 
     private boolean remove(String id) {
         try {
-            engine.removeNetworkCmd(id).exec();
+            engine.delete("/networks/" + id);
             return true;
         } catch (NotFoundException e) {
             return true;

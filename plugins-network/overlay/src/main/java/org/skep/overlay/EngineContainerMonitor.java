@@ -1,5 +1,6 @@
 package org.skep.overlay;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.command.InspectContainerResponse;
@@ -27,13 +28,15 @@ import org.skep.api.runtime.ContainerLabels;
 final class EngineContainerMonitor implements ContainerMonitor {
 
     private final DockerClient engine;
+    private final EngineJson json;
 
     /** Caches the details that a container list omits, for as long as the endpoint exists. */
     private Map<String, Details> detailsByEndpoint = Map.of();
 
     private record Details(String hostname, List<String> aliases, boolean bypassesDns) {}
 
-    EngineContainerMonitor(DockerClient engine) {
+    EngineContainerMonitor(DockerClient engine, EngineJson json) {
+        this.json = json;
         this.engine = engine;
     }
 
@@ -41,9 +44,8 @@ final class EngineContainerMonitor implements ContainerMonitor {
     public List<StandaloneContainer> listStandalone(Set<String> networks) {
         Map<String, Details> currentDetails = new HashMap<>();
         List<StandaloneContainer> all = new ArrayList<>();
-        for (Container container :
-                EngineBridges.callEngine("", () -> engine.listContainersCmd().exec())) {
-            if (!container.getLabels().containsKey(ContainerLabels.TASK)) {
+        for (JsonNode container : list()) {
+            if (!container.path("Labels").has(ContainerLabels.TASK)) {
                 standalone(container, networks, currentDetails).ifPresent(all::add);
             }
         }
@@ -51,50 +53,54 @@ final class EngineContainerMonitor implements ContainerMonitor {
         return all;
     }
 
+    private JsonNode list() {
+        return EngineBridges.callEngine("", () -> json.get("/containers/json"));
+    }
+
     private Optional<StandaloneContainer> standalone(
-            Container container, Set<String> networks, Map<String, Details> currentDetails) {
+            JsonNode container, Set<String> networks, Map<String, Details> currentDetails) {
         Map<String, Attachment> attachments = new HashMap<>();
         Map<String, String> macAddresses = new HashMap<>();
         List<String> otherAddresses = new ArrayList<>();
         String hostname = "";
         boolean bypassesDns = false;
-        for (Map.Entry<String, ContainerNetwork> entry :
-                container.getNetworkSettings().getNetworks().entrySet()) {
-            String address = entry.getValue().getIpAddress();
-            if (address == null || address.isEmpty()) {
+        for (Map.Entry<String, JsonNode> entry : container.at("/NetworkSettings/Networks").properties()) {
+            JsonNode network = entry.getValue();
+            String address = network.path("IPAddress").asText("");
+            if (address.isEmpty()) {
                 continue;
             }
             if (!networks.contains(entry.getKey())) {
                 otherAddresses.add(address);
             } else {
-                String endpoint = entry.getValue().getEndpointId();
+                String endpoint = network.path("EndpointID").asText();
                 Details details = detailsByEndpoint.get(endpoint);
                 if (details == null) {
-                    details = details(container.getId(), entry.getKey());
+                    details = details(container.path("Id").asText(), entry.getKey());
                 }
                 currentDetails.put(endpoint, details);
                 hostname = details.hostname();
                 bypassesDns = details.bypassesDns();
-                Optional<String> ipv6 = Optional.ofNullable(entry.getValue().getGlobalIPv6Address())
+                Optional<String> ipv6 = Optional.ofNullable(network.path("GlobalIPv6Address").textValue())
                         .filter(ipv6Address -> !ipv6Address.isEmpty());
-                Optional.ofNullable(entry.getValue().getMacAddress()).ifPresent(mac -> {
+                Optional.ofNullable(network.path("MacAddress").textValue()).ifPresent(mac -> {
                     macAddresses.put(address, mac);
                     ipv6.ifPresent(ipv6Address -> macAddresses.put(ipv6Address, mac));
                 });
                 attachments.put(
                         entry.getKey(),
                         new Attachment(
-                                Optional.of(address + "/" + entry.getValue().getIpPrefixLen()),
+                                Optional.of(address + "/" + network.path("IPPrefixLen").asInt()),
                                 details.aliases(),
                                 ipv6.map(ipv6Address ->
-                                        ipv6Address + "/" + entry.getValue().getGlobalIPv6PrefixLen())));
+                                        ipv6Address + "/" + network.path("GlobalIPv6PrefixLen").asInt())));
             }
         }
         return attachments.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new StandaloneContainer(
-                        container.getId(),
-                        container.getNames()[0].substring(1),
+                        container.path("Id").asText(),
+                        container.at("/Names/0").asText().substring(1),
                         hostname,
                         Map.copyOf(attachments),
                         Map.copyOf(macAddresses),
@@ -114,7 +120,7 @@ final class EngineContainerMonitor implements ContainerMonitor {
                 String hostname = found.getConfig().getHostName();
                 String[] dnsServers = found.getHostConfig().getDns();
                 boolean bypassesDns =
-                        (dnsServers == null || dnsServers.length == 0) && EngineBridges.isEngine28OrLater(engine);
+                        (dnsServers == null || dnsServers.length == 0) && json.isEngine28OrLater();
                 return new Details(hostname == null ? "" : hostname, aliases, bypassesDns);
             } catch (NotFoundException e) {
                 return new Details("", List.of(), false);
@@ -125,19 +131,17 @@ final class EngineContainerMonitor implements ContainerMonitor {
     @Override
     public Set<String> proxiedPorts(Set<String> networks) {
         Set<String> proxied = new HashSet<>();
-        for (Container container :
-                EngineBridges.callEngine("", () -> engine.listContainersCmd().exec())) {
-            List<String> addresses = container.getNetworkSettings().getNetworks().entrySet().stream()
+        for (JsonNode container : list()) {
+            List<String> addresses = container.at("/NetworkSettings/Networks").propertyStream()
                     .filter(network -> networks.contains(network.getKey()))
-                    .map(Map.Entry::getValue)
-                    .flatMap(endpoint -> Stream.of(endpoint.getIpAddress(), endpoint.getGlobalIPv6Address()))
-                    .filter(address -> address != null && !address.isEmpty())
+                    .flatMap(network -> Stream.of("IPAddress", "GlobalIPv6Address")
+                            .map(field -> network.getValue().path(field).asText("")))
+                    .filter(address -> !address.isEmpty())
                     .toList();
-            Stream.ofNullable(container.getPorts())
-                    .flatMap(Stream::of)
-                    .filter(port -> port.getPublicPort() != null)
-                    .forEach(port -> addresses.forEach(
-                            address -> proxied.add(address + " . " + port.getType() + " . " + port.getPrivatePort())));
+            container.path("Ports").valueStream()
+                    .filter(port -> port.hasNonNull("PublicPort"))
+                    .forEach(port -> addresses.forEach(address -> proxied.add(
+                            address + " . " + port.path("Type").asText() + " . " + port.path("PrivatePort").asInt())));
         }
         return proxied;
     }

@@ -1,5 +1,6 @@
 package org.skep.overlay;
 
+import com.github.dockerjava.api.exception.NotFoundException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.DockerClient;
@@ -23,19 +24,15 @@ import org.skep.api.runtime.ContainerLabels;
 import org.skep.overlay.host.Sandboxes;
 
 /** Inspects the network namespaces of containers through the Docker Engine's API. */
-record EngineSandboxes(DockerClient engine, DockerHttpClient transport) implements Sandboxes {
-
-    private static final ObjectMapper JSON = new ObjectMapper();
+record EngineSandboxes(EngineJson engine) implements Sandboxes {
 
     @Override
     public List<String> tasksOn(String network) {
-        return EngineBridges.callEngine("", () -> engine.listContainersCmd()
-                        .withLabelFilter(List.of(ContainerLabels.TASK))
-                        .exec())
-                .stream()
-                .filter(container ->
-                        container.getNetworkSettings().getNetworks().containsKey(network))
-                .map(Container::getId)
+        return EngineBridges.callEngine("", () -> engine.get("/containers/json"))
+                .valueStream()
+                .filter(container -> container.path("Labels").has(ContainerLabels.TASK)
+                        && container.at("/NetworkSettings/Networks").has(network))
+                .map(container -> container.path("Id").asText())
                 .toList();
     }
 
@@ -46,21 +43,11 @@ record EngineSandboxes(DockerClient engine, DockerHttpClient transport) implemen
                 .map(EngineSandboxes::sandbox);
     }
 
-    /** Avoids the library's model, whose first use delays a node's first task. */
     private Optional<JsonNode> inspect(String container) {
-        Request request = Request.builder()
-                .method(Request.Method.GET)
-                .path("/containers/" + container + "/json")
-                .build();
-        try (Response response = transport.execute(request)) {
-            String body = new String(response.getBody().readAllBytes(), StandardCharsets.UTF_8);
-            return switch (response.getStatusCode()) {
-                case 200 -> Optional.of(JSON.readTree(body));
-                case 404 -> Optional.empty();
-                default -> throw new DockerException(body, response.getStatusCode());
-            };
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        try {
+            return Optional.of(engine.get("/containers/" + container + "/json"));
+        } catch (NotFoundException e) {
+            return Optional.empty();
         }
     }
 

@@ -115,9 +115,9 @@ public final class OverlayDriver implements NetworkDriver, Departure {
             @Reference WireGuardKeyPublisher keyPublisher) {
         this(
                 new LinuxHostSystem(),
-                new EngineBridges(engine),
-                new EngineContainerMonitor(engine),
-                new EngineSandboxes(engine, transport),
+                new EngineBridges(new EngineJson(transport)),
+                new EngineContainerMonitor(engine, new EngineJson(transport)),
+                new EngineSandboxes(new EngineJson(transport)),
                 hostSupport,
                 keyPublisher);
     }
