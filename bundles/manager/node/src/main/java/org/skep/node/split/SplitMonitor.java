@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
 public final class SplitMonitor {
 
     private static final Logger LOG = LoggerFactory.getLogger(SplitMonitor.class);
-    private static final Duration MANAGER_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration WORKER_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration SHORT_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
 
     /** Long, because each query of a worker costs the manager a TLS handshake. */
     private static final Duration RECHECK_INTERVAL = Duration.ofMinutes(1);
@@ -106,10 +106,10 @@ public final class SplitMonitor {
 
     private void run() {
         try {
-            Duration interval = MANAGER_INTERVAL;
+            Duration interval = SHORT_INTERVAL;
             while (!closed) {
                 runGuarded(Optional.ofNullable(received.poll(interval.toMillis(), TimeUnit.MILLISECONDS)));
-                interval = lifecycle.isManager() ? MANAGER_INTERVAL : WORKER_INTERVAL;
+                interval = lifecycle.isManager() && maySplit() ? SHORT_INTERVAL : INTERVAL;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -156,8 +156,16 @@ public final class SplitMonitor {
     }
 
     private boolean isRecheckDue() {
-        return System.nanoTime() - lastRecheckNanos > RECHECK_INTERVAL.toNanos()
-                || services.consensus().stream()
+        return System.nanoTime() - lastRecheckNanos > RECHECK_INTERVAL.toNanos() || missesManager();
+    }
+
+    /** A manager that has never been forced, and reaches all other managers, is not on one side of a split. */
+    private boolean maySplit() {
+        return services.generation().map(Generation::isForced).orElse(true) || lifecycle.state().isSteppingDown() || missesManager();
+    }
+
+    private boolean missesManager() {
+        return services.consensus().stream()
                         .flatMap(status -> status.members().stream())
                         .anyMatch(manager -> !manager.reachable());
     }
@@ -186,7 +194,7 @@ public final class SplitMonitor {
 
     /** A role change holds the lock while no manager responds. A later round then repeats the step. */
     private void runLocked(Runnable step) throws InterruptedException {
-        if (lifecycle.membershipLock().tryLock(MANAGER_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (lifecycle.membershipLock().tryLock(SHORT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
             try {
                 if (lifecycle.state().member().isPresent()) {
                     step.run();

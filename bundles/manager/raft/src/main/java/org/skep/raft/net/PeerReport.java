@@ -22,7 +22,7 @@ record PeerReport(Set<String> reachable, Map<String, RaftLogPosition> positions)
 
     static final PeerReport NONE = new PeerReport(Set.of(), Map.of());
 
-    private static final Pattern POSITION = Pattern.compile("([^:]+):(\\d{1,18}):(\\d{1,18}):(\\d{1,18})");
+    private static final int POSITION_FIELDS = 4;
 
     static PeerReport of(Message heartbeat) {
         Set<String> reachable = new HashSet<>();
@@ -31,21 +31,18 @@ record PeerReport(Set<String> reachable, Map<String, RaftLogPosition> positions)
             String text = new String(
                     heartbeat.getArray(), heartbeat.getOffset(), heartbeat.getLength(), StandardCharsets.UTF_8);
             for (String word : text.split(" ")) {
-                Matcher position = POSITION.matcher(word);
-                if (position.matches()) {
+                // A regular expression would take a twentieth of an idle manager's CPU time.
+                String[] fields = word.split(":");
+                if (fields.length == POSITION_FIELDS) {
                     positions.put(
-                            position.group(1),
-                            new RaftLogPosition(number(position, 2), number(position, 3), number(position, 4)));
+                            fields[0],
+                            new RaftLogPosition(Long.parseLong(fields[1]), Long.parseLong(fields[2]), Long.parseLong(fields[3])));
                 } else {
                     reachable.add(word);
                 }
             }
         }
         return new PeerReport(Set.copyOf(reachable), Map.copyOf(positions));
-    }
-
-    private static long number(Matcher position, int group) {
-        return Long.parseLong(position.group(group));
     }
 
     /**
