@@ -1,5 +1,7 @@
 package org.skep.store;
 
+import java.util.Optional;
+import java.io.InputStream;
 import java.io.IOException;
 
 /** The Raft log on this node's disk. Use the service only while Raft is stopped. */
@@ -7,4 +9,10 @@ public interface StoredLog {
 
     /** Applies the snapshot and all entries, including entries that this manager has not seen committed. */
     void replay(StateMachine target) throws IOException;
+
+    /** Returns the snapshot if it includes entries after the index. Changes no file. */
+    Optional<Snapshot> snapshotAfter(long index) throws IOException;
+
+    /** @param state the input of {@link StateMachine#readSnapshot} */
+    record Snapshot(long index, InputStream state) {}
 }

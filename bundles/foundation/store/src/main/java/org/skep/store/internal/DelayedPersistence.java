@@ -74,6 +74,11 @@ public final class DelayedPersistence implements Persistence {
     }
 
     @Override
+    public long index() {
+        return file.index();
+    }
+
+    @Override
     public void changed(StoreState state, Collection<Change> changes) {
         synchronized (lock) {
             for (Change change : changes) {

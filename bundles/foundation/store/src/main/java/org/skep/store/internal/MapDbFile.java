@@ -92,23 +92,44 @@ final class MapDbFile {
         if (!Files.exists(file)) {
             return StoreState.EMPTY;
         }
-        // Memory-map the file only for reading. Writing to a mapped file on a full disk would crash the process.
-        try (DB reading = DBMaker.fileDB(file.toFile())
-                .fileLockDisable()
-                .fileMmapEnable()
-                .readOnly()
-                .make()) {
-            StoreState state = read(reading.hashMap(TABLE, Serializer.STRING, Serializer.BYTE_ARRAY)
-                    .open());
+        try (DB reading = openForReading()) {
+            StoreState state = read(objects(reading));
             fileIsValid = true;
             return state;
         } catch (IOException | RuntimeException | LinkageError | AssertionError | OutOfMemoryError e) {
-            // Catch anything that a corrupt file makes MapDB throw. The file is only a cache of the log.
-            LOG.warn("{} cannot be used; the state is rebuilt from the log: {}", file, rootCause(e));
-            LOG.debug("MapDB error for {}", file, e);
-            renameDamagedFile();
+            discard(e);
             return StoreState.EMPTY;
         }
+    }
+
+    long index() {
+        if (!Files.exists(file)) {
+            return 0;
+        }
+        try (DB reading = openForReading()) {
+            DataInputStream header = openHeader(objects(reading));
+            header.readLong();
+            return SnapshotHeader.parseFrom(header).getIndex();
+        } catch (IOException | RuntimeException | LinkageError | AssertionError | OutOfMemoryError e) {
+            discard(e);
+            return 0;
+        }
+    }
+
+    /** Handles anything that a corrupt file makes MapDB throw. The file is only a cache of the log. */
+    private void discard(Throwable error) {
+        LOG.warn("{} cannot be used; the state is rebuilt from the log: {}", file, rootCause(error));
+        LOG.debug("MapDB error for {}", file, error);
+        renameDamagedFile();
+    }
+
+    /** Memory-maps the file only for reading. Writing to a mapped file on a full disk would crash the process. */
+    private DB openForReading() {
+        return DBMaker.fileDB(file.toFile()).fileLockDisable().fileMmapEnable().readOnly().make();
+    }
+
+    private static Map<String, byte[]> objects(DB reading) {
+        return reading.hashMap(TABLE, Serializer.STRING, Serializer.BYTE_ARRAY).open();
     }
 
     /** Returns the root cause, because MapDB's own exceptions do not mention a full disk. */
@@ -133,13 +154,16 @@ final class MapDbFile {
         return DBMaker.fileDB(file.toFile()).fileLockDisable().fileChannelEnable();
     }
 
-    private StoreState read(Map<String, byte[]> objects) throws IOException {
+    private DataInputStream openHeader(Map<String, byte[]> objects) throws IOException {
         byte[] header = objects.get(HEADER_KEY);
         if (header == null) {
             throw new IOException("it has no header");
         }
-        DataInputStream headerInput =
-                new DataInputStream(new ByteArrayInputStream(cipher.open(header, context(HEADER_KEY))));
+        return new DataInputStream(new ByteArrayInputStream(cipher.open(header, context(HEADER_KEY))));
+    }
+
+    private StoreState read(Map<String, byte[]> objects) throws IOException {
+        DataInputStream headerInput = openHeader(objects);
         long expectedDigest = headerInput.readLong();
         SnapshotHeader snapshotHeader = SnapshotHeader.parseFrom(headerInput);
         Tables tables = Tables.EMPTY;

@@ -18,6 +18,11 @@ public interface Persistence extends Closeable {
     /** Returns the persisted state, or the empty state if it is missing or corrupt. */
     StoreState load();
 
+    /** Returns the index of the persisted state without reading the objects; 0 if the state is missing or corrupt. */
+    default long index() {
+        return 0;
+    }
+
     /** Schedules a write of the changes. Does no I/O on the calling thread. */
     void changed(StoreState state, Collection<Change> changes);
 

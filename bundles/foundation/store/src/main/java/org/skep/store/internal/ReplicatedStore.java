@@ -1,5 +1,7 @@
 package org.skep.store.internal;
 
+import org.osgi.service.component.ComponentContext;
+import org.skep.store.StoredLog;
 import com.google.protobuf.Timestamp;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,7 +48,8 @@ import org.slf4j.LoggerFactory;
  * <p>One lock serializes transactions. Another guards applying entries and notifying watches. The two are never held
  * together for long, so a transaction can run while earlier entries are applied.
  */
-@Component
+// The reference is dynamic, so that the store outlasts an update of the bundle raft.
+@Component(reference = @Reference(name = "log", service = StoredLog.class, cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC))
 @SatisfyingConditionTarget("(osgi.condition.id=skep.manager)")
 public final class ReplicatedStore implements Store, StateMachine {
 
@@ -61,7 +64,7 @@ public final class ReplicatedStore implements Store, StateMachine {
      * Combines the dependencies into one constructor parameter. With two parameters, Declarative Services could mistake
      * the private constructor for the activation constructor.
      */
-    private record Dependencies(Persistence persistence, Clock clock) {}
+    private record Dependencies(Persistence persistence, Optional<StoredLog> log, Clock clock) {}
 
     private final Clock clock;
     private final Persistence persistence;
@@ -76,20 +79,44 @@ public final class ReplicatedStore implements Store, StateMachine {
     private volatile StoreState committed;
 
     @Activate
-    public ReplicatedStore(@Reference NodeConfig config, @Reference StateCipher cipher) {
+    public ReplicatedStore(@Reference NodeConfig config, @Reference StateCipher cipher, ComponentContext context) {
         this(new Dependencies(
-                new DelayedPersistence(config.stateDir().resolve("store.db"), WRITE_DELAY, cipher), Clock.systemUTC()));
+                new DelayedPersistence(config.stateDir().resolve("store.db"), WRITE_DELAY, cipher),
+                Optional.ofNullable(context.locateService("log")),
+                Clock.systemUTC()));
     }
 
     private ReplicatedStore(Dependencies dependencies) {
         this.persistence = dependencies.persistence();
         this.clock = dependencies.clock();
-        this.committed = persistence.load();
+        this.committed = dependencies.log().flatMap(this::loadNewerSnapshot).orElseGet(persistence::load);
+    }
+
+    /** Raft would replace an older state with its snapshot anyway, so a large state would be loaded twice. */
+    private Optional<StoreState> loadNewerSnapshot(StoredLog log) {
+        try {
+            Optional<StoredLog.Snapshot> newer = log.snapshotAfter(persistence.index());
+            if (newer.isEmpty()) {
+                return Optional.empty();
+            }
+            StoreState state = Snapshots.read(newer.get().state()).skip(newer.get().index());
+            persistence.replaced(state);
+            return Optional.of(state);
+        } catch (IOException | RuntimeException e) {
+            // Raft reports a damaged snapshot when it starts.
+            LOG.debug("Cannot read the Raft snapshot", e);
+            return Optional.empty();
+        }
     }
 
     /** Creates a store with the given persistence and clock. */
     public static ReplicatedStore create(Persistence persistence, Clock clock) {
-        return new ReplicatedStore(new Dependencies(persistence, clock));
+        return new ReplicatedStore(new Dependencies(persistence, Optional.empty(), clock));
+    }
+
+    /** Creates a store that starts from the log's snapshot if the persisted state is older. */
+    public static ReplicatedStore create(Persistence persistence, StoredLog log, Clock clock) {
+        return new ReplicatedStore(new Dependencies(persistence, Optional.of(log), clock));
     }
 
     @Deactivate

@@ -1,5 +1,6 @@
 package org.skep.raft.internal;
 
+import org.skep.store.StoredLog;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -47,12 +48,17 @@ final class AppliedState {
         return new DataInputStream(new BufferedInputStream(new SnapshotInputStream(snapshot), BUFFER_BYTES));
     }
 
-    /** Restores a snapshot, unless the state machine has already applied the snapshot's last entry. */
-    void load(RaftSnapshot snapshot) throws IOException {
+    static StoredLog.Snapshot stateOf(RaftSnapshot snapshot) throws IOException {
         DataInputStream in = open(snapshot);
         in.readUTF();
-        if (in.readLong() > stateMachine.appliedIndex()) {
-            stateMachine.readSnapshot(in);
+        return new StoredLog.Snapshot(in.readLong(), in);
+    }
+
+    /** Restores a snapshot, unless the state machine has already applied the snapshot's last entry. */
+    void load(RaftSnapshot snapshot) throws IOException {
+        StoredLog.Snapshot stored = stateOf(snapshot);
+        if (stored.index() > stateMachine.appliedIndex()) {
+            stateMachine.readSnapshot(stored.state());
         }
         index = Math.max(index, snapshot.index());
     }

@@ -1,5 +1,8 @@
 package org.skep.raft.internal;
 
+import org.skep.raft.core.RaftSnapshot;
+import org.skep.raft.log.StoredSnapshot;
+import java.util.Optional;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -40,5 +43,16 @@ public final class StoredLogReader implements StoredLog {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
+    }
+
+    @Override
+    public Optional<Snapshot> snapshotAfter(long index) throws IOException {
+        Optional<StoredSnapshot> newer = StoredSnapshot.read(directory, cipher).filter(found -> found.index() > index);
+        if (newer.isEmpty()) {
+            return Optional.empty();
+        }
+        StoredSnapshot found = newer.get();
+        return Optional.of(AppliedState.stateOf(
+                new RaftSnapshot(found.index(), found.term(), found.content().size(), found.content()::read)));
     }
 }

@@ -1,5 +1,9 @@
 package org.skep.raft.internal;
 
+import org.skep.store.internal.ReplicatedStore;
+import org.skep.store.internal.DelayedPersistence;
+import java.time.Duration;
+import java.time.Clock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.api.testing.Eventually.eventually;
 
@@ -61,6 +65,39 @@ class ForceNewClusterTest {
         View view = Inventory.replay(new StoredLogReader(state, new TestCipher()));
 
         assertThat(view.configs().size()).isEqualTo(9);
+    }
+
+    @Test
+    void storeStartsFromTheSnapshotOnlyIfItsFileIsOlder() throws Exception {
+        Path state = directory.resolve("single");
+        try (TestRaftManager manager = new TestRaftManager(state, 5).awaitLeadership()) {
+            for (int i = 0; i < 8; i++) {
+                manager.write("config" + i);
+            }
+            eventually("a snapshot", () -> Files.exists(state.resolve("raft/snapshot")));
+        }
+        try (TestRaftManager manager = new TestRaftManager(state, 1000).awaitLeadership()) {
+            manager.write("last");
+        }
+        assertThat(configsAtStart(state)).isEqualTo(9);
+
+        Files.delete(state.resolve("store.db"));
+        assertThat(configsAtStart(state)).isBetween(1, 8);
+        try (TestRaftManager manager = new TestRaftManager(state, 1000).awaitLeadership()) {
+            assertThat(manager.read("last")).isPresent();
+        }
+    }
+
+    private static int configsAtStart(Path state) {
+        ReplicatedStore store = ReplicatedStore.create(
+                new DelayedPersistence(state.resolve("store.db"), Duration.ofDays(1), new TestCipher()),
+                new StoredLogReader(state, new TestCipher()),
+                Clock.systemUTC());
+        try {
+            return store.view().configs().size();
+        } finally {
+            store.close();
+        }
     }
 
     @Test

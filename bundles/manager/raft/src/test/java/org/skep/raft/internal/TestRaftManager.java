@@ -61,6 +61,7 @@ final class TestRaftManager implements AutoCloseable {
         }
         store = ReplicatedStore.create(
                 new DelayedPersistence(state.resolve("store.db"), writeDelay, new TestCipher(), Duration.ofMinutes(1)),
+                new StoredLogReader(state, new TestCipher()),
                 Clock.systemUTC());
         HeartbeatProtocol peers = new HeartbeatProtocol(nodeId, () -> swarm.known(nodeId));
         member = new RaftMember(
