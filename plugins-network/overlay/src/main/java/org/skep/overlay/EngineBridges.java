@@ -1,22 +1,16 @@
 package org.skep.overlay;
 
-import java.nio.charset.StandardCharsets;
-import java.net.URLEncoder;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.github.dockerjava.api.DockerClient;
-import com.github.dockerjava.api.command.CreateNetworkCmd;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
-import com.github.dockerjava.api.model.Network;
-import com.github.dockerjava.api.model.Network.Ipam;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -54,7 +48,9 @@ final class EngineBridges implements BridgeNetworks {
             JsonNode labels = network.path("Labels");
             bridges.put(
                     labels.path(NETWORK_ID_LABEL).asText(),
-                    new Bridge(network.path("Id").asText(), Integer.parseInt(labels.path(VNI_LABEL).asText())));
+                    new Bridge(
+                            network.path("Id").asText(),
+                            Integer.parseInt(labels.path(VNI_LABEL).asText())));
         }
         return bridges;
     }
@@ -71,7 +67,8 @@ final class EngineBridges implements BridgeNetworks {
                 if (matches(existing, overlay)) {
                     return existing;
                 }
-                if (!existing.path("Labels").has(VNI_LABEL) || !remove(existing.path("Id").asText())) {
+                if (!existing.path("Labels").has(VNI_LABEL)
+                        || !remove(existing.path("Id").asText())) {
                     throw SkepException.state(
                             "NETWORK_NAME_TAKEN",
                             "the Docker Engine already has a different network named " + name,
@@ -101,7 +98,9 @@ final class EngineBridges implements BridgeNetworks {
         overlay.ipv6().ifPresent(address -> pools.addObject()
                 .put("Subnet", ipv6Subnet(network))
                 .put("Gateway", address.hostAddress())
-                .put("IPRange", overlay.ipv6ContainerRange().orElse(address.asHost()).toExpandedString()));
+                .put(
+                        "IPRange",
+                        overlay.ipv6ContainerRange().orElse(address.asHost()).toExpandedString()));
         ObjectNode options = request.putObject("Options");
         options.put("com.docker.network.bridge.name", overlay.bridge());
         options.put("com.docker.network.driver.mtu", String.valueOf(mtu));
@@ -130,10 +129,15 @@ final class EngineBridges implements BridgeNetworks {
     }
 
     private static boolean matches(JsonNode existing, OverlayNetwork overlay) {
-        return overlay.networkId().equals(existing.path("Labels").path(NETWORK_ID_LABEL).asText())
-                && existing.at("/IPAM/Config").valueStream()
-                        .anyMatch(pool -> overlay.address().hostAddress().equals(pool.path("Gateway").asText())
-                                && engineIpRange(overlay).equals(pool.path("IPRange").asText()));
+        return overlay.networkId()
+                        .equals(existing.path("Labels").path(NETWORK_ID_LABEL).asText())
+                && existing.at("/IPAM/Config")
+                        .valueStream()
+                        .anyMatch(pool -> overlay.address()
+                                        .hostAddress()
+                                        .equals(pool.path("Gateway").asText())
+                                && engineIpRange(overlay)
+                                        .equals(pool.path("IPRange").asText()));
     }
 
     @Override

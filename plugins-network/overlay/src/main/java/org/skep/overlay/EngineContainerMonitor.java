@@ -5,7 +5,6 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
-import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.Event;
 import com.github.dockerjava.api.model.EventType;
@@ -64,7 +63,8 @@ final class EngineContainerMonitor implements ContainerMonitor {
         List<String> otherAddresses = new ArrayList<>();
         String hostname = "";
         boolean bypassesDns = false;
-        for (Map.Entry<String, JsonNode> entry : container.at("/NetworkSettings/Networks").properties()) {
+        for (Map.Entry<String, JsonNode> entry :
+                container.at("/NetworkSettings/Networks").properties()) {
             JsonNode network = entry.getValue();
             String address = network.path("IPAddress").asText("");
             if (address.isEmpty()) {
@@ -81,7 +81,8 @@ final class EngineContainerMonitor implements ContainerMonitor {
                 currentDetails.put(endpoint, details);
                 hostname = details.hostname();
                 bypassesDns = details.bypassesDns();
-                Optional<String> ipv6 = Optional.ofNullable(network.path("GlobalIPv6Address").textValue())
+                Optional<String> ipv6 = Optional.ofNullable(
+                                network.path("GlobalIPv6Address").textValue())
                         .filter(ipv6Address -> !ipv6Address.isEmpty());
                 Optional.ofNullable(network.path("MacAddress").textValue()).ifPresent(mac -> {
                     macAddresses.put(address, mac);
@@ -90,10 +91,11 @@ final class EngineContainerMonitor implements ContainerMonitor {
                 attachments.put(
                         entry.getKey(),
                         new Attachment(
-                                Optional.of(address + "/" + network.path("IPPrefixLen").asInt()),
+                                Optional.of(address + "/"
+                                        + network.path("IPPrefixLen").asInt()),
                                 details.aliases(),
-                                ipv6.map(ipv6Address ->
-                                        ipv6Address + "/" + network.path("GlobalIPv6PrefixLen").asInt())));
+                                ipv6.map(ipv6Address -> ipv6Address + "/"
+                                        + network.path("GlobalIPv6PrefixLen").asInt())));
             }
         }
         return attachments.isEmpty()
@@ -119,8 +121,7 @@ final class EngineContainerMonitor implements ContainerMonitor {
                         endpoint == null || endpoint.getAliases() == null ? List.of() : endpoint.getAliases();
                 String hostname = found.getConfig().getHostName();
                 String[] dnsServers = found.getHostConfig().getDns();
-                boolean bypassesDns =
-                        (dnsServers == null || dnsServers.length == 0) && json.isEngine28OrLater();
+                boolean bypassesDns = (dnsServers == null || dnsServers.length == 0) && json.isEngine28OrLater();
                 return new Details(hostname == null ? "" : hostname, aliases, bypassesDns);
             } catch (NotFoundException e) {
                 return new Details("", List.of(), false);
@@ -132,16 +133,21 @@ final class EngineContainerMonitor implements ContainerMonitor {
     public Set<String> proxiedPorts(Set<String> networks) {
         Set<String> proxied = new HashSet<>();
         for (JsonNode container : list()) {
-            List<String> addresses = container.at("/NetworkSettings/Networks").propertyStream()
+            List<String> addresses = container
+                    .at("/NetworkSettings/Networks")
+                    .propertyStream()
                     .filter(network -> networks.contains(network.getKey()))
                     .flatMap(network -> Stream.of("IPAddress", "GlobalIPv6Address")
                             .map(field -> network.getValue().path(field).asText("")))
                     .filter(address -> !address.isEmpty())
                     .toList();
-            container.path("Ports").valueStream()
+            container
+                    .path("Ports")
+                    .valueStream()
                     .filter(port -> port.hasNonNull("PublicPort"))
-                    .forEach(port -> addresses.forEach(address -> proxied.add(
-                            address + " . " + port.path("Type").asText() + " . " + port.path("PrivatePort").asInt())));
+                    .forEach(port -> addresses.forEach(address ->
+                            proxied.add(address + " . " + port.path("Type").asText() + " . "
+                                    + port.path("PrivatePort").asInt())));
         }
         return proxied;
     }

@@ -368,7 +368,9 @@ class DataPlaneTest {
     void readsNoEntriesOfANewNetwork() throws Exception {
         plane.ensure(map(), TwoHostSwarm.FRONT);
 
-        assertThat(machine.takeCommands()).contains("fdb replace").doesNotContain("fdb show", "neigh show", "addr show");
+        assertThat(machine.takeCommands())
+                .contains("fdb replace")
+                .doesNotContain("fdb show", "neigh show", "addr show");
     }
 
     @Test

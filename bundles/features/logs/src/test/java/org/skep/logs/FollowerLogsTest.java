@@ -1,6 +1,5 @@
 package org.skep.logs;
 
-import org.skep.stacks.StacksFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.control.testing.Users.ANN;
@@ -31,6 +30,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.stacks.StacksFixture;
 
 /** Tests readers on a follower. */
 class FollowerLogsTest {

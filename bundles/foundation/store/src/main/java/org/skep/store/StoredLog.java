@@ -1,8 +1,8 @@
 package org.skep.store;
 
-import java.util.Optional;
-import java.io.InputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
 
 /** The Raft log on this node's disk. Use the service only while Raft is stopped. */
 public interface StoredLog {

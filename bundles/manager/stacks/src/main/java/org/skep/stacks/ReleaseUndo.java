@@ -15,7 +15,6 @@ import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.service.ServiceSpecUpdater;
 import org.skep.control.server.service.SpecMerge;
-import org.skep.stacks.StackObjects.Key;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.ServiceSpec;
@@ -26,6 +25,7 @@ import org.skep.protocol.revision.ReleaseRecord;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.stacks.StackObjects.Key;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 

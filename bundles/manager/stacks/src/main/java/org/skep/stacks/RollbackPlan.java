@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.skep.stacks.ReleaseUndo.LaterUpdates;
-import org.skep.stacks.StackObjects.Key;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.stacks.ReleaseUndo.LaterUpdates;
+import org.skep.stacks.StackObjects.Key;
 import org.skep.store.JobVersions;
 import org.skep.store.View;
 

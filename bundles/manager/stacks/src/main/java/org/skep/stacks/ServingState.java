@@ -7,11 +7,11 @@ import java.util.Map;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.service.RouteLabelMerge;
-import org.skep.stacks.StackObjects.Key;
 import org.skep.control.status.ServiceState;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.placement.PublishedPorts;
+import org.skep.stacks.StackObjects.Key;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 

@@ -12,7 +12,6 @@ import org.skep.control.Stacks;
 import org.skep.control.server.ManagerFixture;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.service.PlacementStrategyRegistry;
-import org.skep.stacks.StackOperations.DeployRequest;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Ids;
@@ -25,6 +24,7 @@ import org.skep.protocol.control.StackRevision;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.StackRelease.Result;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.stacks.StackOperations.DeployRequest;
 import org.skep.store.Kind;
 import org.skep.store.testing.ManualLoops;
 

@@ -25,7 +25,6 @@ import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.ServiceExtensions;
 import org.skep.control.server.service.ServiceOperations;
-import org.skep.stacks.StackOperations.DeployRequest;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
@@ -35,6 +34,7 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskPorts;
 import org.skep.protocol.control.Explanation;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.stacks.StackOperations.DeployRequest;
 
 /** Tests how the operations on services and stacks call the extensions of plug-ins. */
 class ServiceExtensionsTest {

@@ -1,9 +1,9 @@
 package org.skep.stacks;
 
 import java.time.Clock;
-import org.skep.control.server.service.ServiceExtensions;
 import org.skep.control.server.LocalControlFixture;
 import org.skep.control.server.service.PlacementStrategyRegistry;
+import org.skep.control.server.service.ServiceExtensions;
 import org.skep.control.server.service.ServiceWriter;
 
 /** Adds this bundle's methods to a manager of a test. */

@@ -8,11 +8,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.skep.stacks.StackMembers;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDependency;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.manager.Clients;
+import org.skep.stacks.StackMembers;
 import org.skep.store.Revisions;
 
 /** Fixed examples of the rule that a job has completed only if its current version has run. */

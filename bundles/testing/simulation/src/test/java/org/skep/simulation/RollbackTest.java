@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.skep.stacks.StackMembers;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.manager.Clients;
+import org.skep.stacks.StackMembers;
 import org.skep.store.Revisions;
 import org.skep.store.SpecsInUse;
 

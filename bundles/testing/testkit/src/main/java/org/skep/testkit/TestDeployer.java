@@ -6,7 +6,6 @@ import java.util.OptionalLong;
 import org.skep.api.swarm.ReleaseInfo;
 import org.skep.control.Stacks;
 import org.skep.control.server.content.write.ContentOperations;
-import org.skep.stacks.StackOperations;
 import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
@@ -17,6 +16,7 @@ import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.stacks.StackOperations;
 import org.skep.store.Revisions;
 import org.skep.store.testing.TestStore;
 

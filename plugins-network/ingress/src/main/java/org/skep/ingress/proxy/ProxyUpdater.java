@@ -1,16 +1,15 @@
 package org.skep.ingress.proxy;
 
-import java.util.Optional;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
@@ -90,7 +89,7 @@ final class ProxyUpdater {
             }
         });
         Deque<String> free = state.backends().stream()
-.filter(name -> !used.contains(name))
+                .filter(name -> !used.contains(name))
                 .collect(Collectors.toCollection(ArrayDeque::new));
         for (String pool : plan.pools().keySet()) {
             if (!backends.containsKey(pool) && !free.isEmpty()) {
@@ -177,7 +176,7 @@ final class ProxyUpdater {
 
     /** A renewed certificate is a new entry, so a host name has a certificate at all times. */
     private void addCertificates(ProxyState state, ProxyPlan plan) throws IOException {
-AdminSocket socket = state.socket();
+        AdminSocket socket = state.socket();
         for (Map.Entry<String, HostCertificate> entry : plan.certificates().entrySet()) {
             String file = files.certificate(entry.getValue()).toString();
             if (!state.certificates().add(file)) {

@@ -180,7 +180,9 @@ class HaproxyTest extends HaproxyFixture {
         haproxy = new Haproxy(files);
         route("api", "c.test:80");
         apply();
-        assertThat(socket.run("show map " + files.hostMap())).contains("b.test", "c.test").doesNotContain("foreign");
+        assertThat(socket.run("show map " + files.hostMap()))
+                .contains("b.test", "c.test")
+                .doesNotContain("foreign");
     }
 
     @Test

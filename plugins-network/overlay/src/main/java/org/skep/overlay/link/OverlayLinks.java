@@ -191,7 +191,8 @@ public final class OverlayLinks {
                                 batches);
             } else if (withoutEntries.remove(overlay.tunnel())) {
                 ForwardingEntries.of(config, services, overlay)
-                        .appendChangesFrom(new ForwardingEntries(Map.of(), Set.of()), /* writeAll= */ true, overlay, batches);
+                        .appendChangesFrom(
+                                new ForwardingEntries(Map.of(), Set.of()), /* writeAll= */ true, overlay, batches);
             } else {
                 ForwardingEntries before = previous == null
                         ? read(overlay)

@@ -10,7 +10,6 @@ import org.skep.api.swarm.Swarm;
 import org.skep.backups.coverage.DataInventory;
 import org.skep.backups.restore.PendingVolume;
 import org.skep.control.server.ManagerStore;
-import org.skep.stacks.StackMembers;
 import org.skep.control.server.validation.ServiceValidator;
 import org.skep.control.status.ServiceState;
 import org.skep.protocol.Names;
@@ -18,6 +17,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.VolumeBackupRun;
+import org.skep.stacks.StackMembers;
 import org.skep.store.View;
 
 /**

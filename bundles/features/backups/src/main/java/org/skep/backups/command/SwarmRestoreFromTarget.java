@@ -28,7 +28,6 @@ import org.skep.backups.restore.RestoredState;
 import org.skep.backups.restore.UnfinishedUpdates;
 import org.skep.backups.state.Restore;
 import org.skep.control.server.ManagerStore;
-import org.skep.stacks.StackMembers;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.volume.BackupTarget;
 import org.skep.protocol.volume.StoredBackupTarget;
@@ -37,6 +36,7 @@ import org.skep.shell.commands.feature.TargetAccessOptions;
 import org.skep.shell.commands.feature.TargetRestoreOptions;
 import org.skep.shell.commands.feature.TargetRestores;
 import org.skep.shell.commands.listing.DecimalSize;
+import org.skep.stacks.StackMembers;
 import org.skep.store.backup.Backup;
 import org.skep.volumes.restic.TargetSyntax;
 

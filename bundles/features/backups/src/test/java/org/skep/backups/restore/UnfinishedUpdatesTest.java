@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.skep.backups.SampleServices;
 import org.skep.backups.SimulatedSwarm;
-import org.skep.stacks.StackMembers;
 import org.skep.protocol.revision.StackRelease;
+import org.skep.stacks.StackMembers;
 
 @Timeout(120)
 class UnfinishedUpdatesTest {

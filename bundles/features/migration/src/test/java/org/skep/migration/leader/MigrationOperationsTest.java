@@ -13,8 +13,6 @@ import org.skep.control.server.ManagerFixture;
 import org.skep.control.server.network.FakeOverlayDriver;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.service.PlacementStrategyRegistry;
-import org.skep.stacks.MigratedSpecs;
-import org.skep.stacks.StackOperations;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Cluster;
@@ -42,6 +40,8 @@ import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
+import org.skep.stacks.MigratedSpecs;
+import org.skep.stacks.StackOperations;
 
 /** Tests the leader's part of a migration, and a deploy of the Compose file afterwards. */
 class MigrationOperationsTest {

@@ -36,7 +36,12 @@ public record GatewayBridgeRules(List<String> subnets) {
         return listing.lines()
                 .filter(rule ->
                         rule.startsWith("-A ") && !GENERATED.matcher(rule).matches())
-                .filter(rule -> rule.contains(" " + BRIDGE + " ") || INTERFACE_PREFIX.matcher(rule).results().anyMatch(prefix -> BRIDGE.startsWith(prefix.group(1))) || hasAddressOfBridge(rule))
+                .filter(rule -> rule.contains(" " + BRIDGE + " ")
+                        || INTERFACE_PREFIX
+                                .matcher(rule)
+                                .results()
+                                .anyMatch(prefix -> BRIDGE.startsWith(prefix.group(1)))
+                        || hasAddressOfBridge(rule))
                 .toList();
     }
 
@@ -46,6 +51,8 @@ public record GatewayBridgeRules(List<String> subnets) {
                 .flatMap(found -> Cidr.parseIpv4(found.group(1)).stream())
                 .anyMatch(address -> subnets.stream()
                         .flatMap(subnet -> Cidr.parse(subnet).stream())
-                        .anyMatch(subnet -> subnet.contains(address) || address.contains(subnet) && !OTHER_TRAFFIC.matcher(rule).find()));
+                        .anyMatch(subnet -> subnet.contains(address)
+                                || address.contains(subnet)
+                                        && !OTHER_TRAFFIC.matcher(rule).find()));
     }
 }

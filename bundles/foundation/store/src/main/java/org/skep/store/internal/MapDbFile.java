@@ -125,7 +125,11 @@ final class MapDbFile {
 
     /** Memory-maps the file only for reading. Writing to a mapped file on a full disk would crash the process. */
     private DB openForReading() {
-        return DBMaker.fileDB(file.toFile()).fileLockDisable().fileMmapEnable().readOnly().make();
+        return DBMaker.fileDB(file.toFile())
+                .fileLockDisable()
+                .fileMmapEnable()
+                .readOnly()
+                .make();
     }
 
     private static Map<String, byte[]> objects(DB reading) {

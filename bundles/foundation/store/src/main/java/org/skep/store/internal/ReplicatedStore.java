@@ -1,7 +1,5 @@
 package org.skep.store.internal;
 
-import org.osgi.service.component.ComponentContext;
-import org.skep.store.StoredLog;
 import com.google.protobuf.Timestamp;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.osgi.service.component.ComponentContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -37,6 +36,7 @@ import org.skep.store.Kind;
 import org.skep.store.Proposer;
 import org.skep.store.StateMachine;
 import org.skep.store.Store;
+import org.skep.store.StoredLog;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.slf4j.Logger;
@@ -49,7 +49,13 @@ import org.slf4j.LoggerFactory;
  * together for long, so a transaction can run while earlier entries are applied.
  */
 // The reference is dynamic, so that the store outlasts an update of the bundle raft.
-@Component(reference = @Reference(name = "log", service = StoredLog.class, cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC))
+@Component(
+        reference =
+                @Reference(
+                        name = "log",
+                        service = StoredLog.class,
+                        cardinality = ReferenceCardinality.OPTIONAL,
+                        policy = ReferencePolicy.DYNAMIC))
 @SatisfyingConditionTarget("(osgi.condition.id=skep.manager)")
 public final class ReplicatedStore implements Store, StateMachine {
 
@@ -99,7 +105,8 @@ public final class ReplicatedStore implements Store, StateMachine {
             if (newer.isEmpty()) {
                 return Optional.empty();
             }
-            StoreState state = Snapshots.read(newer.get().state()).skip(newer.get().index());
+            StoreState state =
+                    Snapshots.read(newer.get().state()).skip(newer.get().index());
             persistence.replaced(state);
             return Optional.of(state);
         } catch (IOException | RuntimeException e) {

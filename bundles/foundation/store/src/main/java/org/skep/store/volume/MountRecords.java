@@ -67,7 +67,8 @@ public record MountRecords(View view) {
                                         meetsConstraints(node, before) && !meetsConstraints(node, after.getSpec()))
                                 .isPresent())
                 .map(used -> "service " + Names.of(after) + " leaves the data of bind mount " + used.getSource()
-                        + " on node " + used.getHostname() + ", and uses any directory that its new node has, or waits for a directory;"
+                        + " on node " + used.getHostname()
+                        + ", and uses any directory that its new node has, or waits for a directory;"
                         + " to keep the data, scale the service to 0 and copy the directory first");
     }
 

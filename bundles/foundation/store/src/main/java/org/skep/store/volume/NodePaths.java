@@ -84,7 +84,8 @@ public record NodePaths(View view, Node node) {
                 .flatMap(path -> path.getWritersMap().entrySet().stream())
                 .map(writer -> new Writer(writer.getKey(), Times.instant(writer.getValue())))
                 .filter(writer -> writer.service().equals(serviceName(task))
-                        || writer.since().isAfter(Instant.EPOCH) && view.services().named(writer.service()).isEmpty())
+                        || writer.since().isAfter(Instant.EPOCH)
+                                && view.services().named(writer.service()).isEmpty())
                 .sorted(Comparator.comparing(Writer::since).reversed())
                 .toList();
     }

@@ -161,13 +161,15 @@ public final class SplitMonitor {
 
     /** A manager that has never been forced, and reaches all other managers, is not on one side of a split. */
     private boolean maySplit() {
-        return services.generation().map(Generation::isForced).orElse(true) || lifecycle.state().isSteppingDown() || missesManager();
+        return services.generation().map(Generation::isForced).orElse(true)
+                || lifecycle.state().isSteppingDown()
+                || missesManager();
     }
 
     private boolean missesManager() {
         return services.consensus().stream()
-                        .flatMap(status -> status.members().stream())
-                        .anyMatch(manager -> !manager.reachable());
+                .flatMap(status -> status.members().stream())
+                .anyMatch(manager -> !manager.reachable());
     }
 
     private static boolean hasFile(KeptState kept) {

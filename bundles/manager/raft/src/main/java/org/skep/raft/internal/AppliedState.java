@@ -1,6 +1,5 @@
 package org.skep.raft.internal;
 
-import org.skep.store.StoredLog;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -9,6 +8,7 @@ import org.skep.raft.core.RaftConfiguration;
 import org.skep.raft.core.RaftEntry;
 import org.skep.raft.core.RaftSnapshot;
 import org.skep.store.StateMachine;
+import org.skep.store.StoredLog;
 
 /**
  * The state machine and the last applied index. A snapshot starts with the Raft configuration and the index of the last

@@ -1,17 +1,17 @@
 package org.skep.raft.internal;
 
-import org.skep.raft.core.RaftSnapshot;
-import org.skep.raft.log.StoredSnapshot;
-import java.util.Optional;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.StateCipher;
+import org.skep.raft.core.RaftSnapshot;
 import org.skep.raft.log.EntryLog;
+import org.skep.raft.log.StoredSnapshot;
 import org.skep.store.StateMachine;
 import org.skep.store.StoredLog;
 

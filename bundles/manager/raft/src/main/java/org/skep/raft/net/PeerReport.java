@@ -6,8 +6,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jgroups.Message;
 import org.skep.raft.core.RaftLogPosition;
 
@@ -36,7 +34,8 @@ record PeerReport(Set<String> reachable, Map<String, RaftLogPosition> positions)
                 if (fields.length == POSITION_FIELDS) {
                     positions.put(
                             fields[0],
-                            new RaftLogPosition(Long.parseLong(fields[1]), Long.parseLong(fields[2]), Long.parseLong(fields[3])));
+                            new RaftLogPosition(
+                                    Long.parseLong(fields[1]), Long.parseLong(fields[2]), Long.parseLong(fields[3])));
                 } else {
                     reachable.add(word);
                 }

@@ -1,14 +1,12 @@
 package org.skep.raft.internal;
 
-import org.skep.store.internal.ReplicatedStore;
-import org.skep.store.internal.DelayedPersistence;
-import java.time.Duration;
-import java.time.Clock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.api.testing.Eventually.eventually;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -19,6 +17,8 @@ import org.skep.api.testing.TestCipher;
 import org.skep.store.View;
 import org.skep.store.backup.Inventory;
 import org.skep.store.generation.Generation;
+import org.skep.store.internal.DelayedPersistence;
+import org.skep.store.internal.ReplicatedStore;
 
 /** Tests the log after force-new-cluster. */
 class ForceNewClusterTest {

@@ -1,11 +1,9 @@
 package org.skep.scheduler.volume;
 
-import org.skep.store.volume.NodePaths.Writer;
-import java.util.HashMap;
-import java.util.Map;
-import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -17,6 +15,7 @@ import org.skep.store.placement.SourceCopies;
 import org.skep.store.volume.MountSource;
 import org.skep.store.volume.MountSources;
 import org.skep.store.volume.NodePaths;
+import org.skep.store.volume.NodePaths.Writer;
 import org.skep.store.volume.VolumeUse;
 
 /** Finds the data of a service that was removed and created again, and therefore has no record of its sources. */
@@ -41,7 +40,8 @@ final class EarlierDirectories {
         // A host that has joined again replaces its former node.
         Stream.concat(copies.view().nodes().all().stream(), removed)
                 .filter(any -> source.holdsData())
-                .map(node -> new Directory(node, new NodePaths(copies.view(), node).predecessors(source, copies.task())))
+                .map(node ->
+                        new Directory(node, new NodePaths(copies.view(), node).predecessors(source, copies.task())))
                 .filter(directory -> !directory.writers().isEmpty())
                 .forEach(directory -> byHost.merge(
                         directory.node().getDescription().getHostname() + directory.lastWriter(),
@@ -56,15 +56,22 @@ final class EarlierDirectories {
             return nodes;
         }
         if (!new VolumeUse(copies.view()).isSingleSlot(copies.task(), Mount.getDefaultInstance())) {
-            return filter(nodes, node -> hasFiles(node)
-                            && directoryOn(node).isPresent()
-                            && node.active(copies.task().getServiceId()) == 0)
+            return filter(
+                            nodes,
+                            node -> hasFiles(node)
+                                    && directoryOn(node).isPresent()
+                                    && node.active(copies.task().getServiceId()) == 0)
                     .orElse(nodes);
         }
         List<Node> lastNodes = findLastNodes();
         if (lastNodes.isEmpty()) {
             return filter(nodes, this::hasCopy)
-                    .or(() -> filter(nodes, node -> hasFiles(node) && directoryOn(node).filter(this::isOutdated).isEmpty()))
+                    .or(() -> filter(
+                            nodes,
+                            node -> hasFiles(node)
+                                    && directoryOn(node)
+                                            .filter(this::isOutdated)
+                                            .isEmpty()))
                     .or(() -> filter(nodes, node -> !hasFiles(node)))
                     .orElse(nodes);
         }
@@ -72,7 +79,8 @@ final class EarlierDirectories {
             return filter(nodes, this::hasCopy).orElse(List.of());
         }
         boolean mayHaveData = mayHaveFiles(lastNodes.get(0));
-        Predicate<PlacementNode> isLast = node -> node.nodeId().equals(lastNodes.get(0).getId());
+        Predicate<PlacementNode> isLast =
+                node -> node.nodeId().equals(lastNodes.get(0).getId());
         return filter(nodes, node -> mayHaveData && isLast.test(node))
                 .or(() -> filter(nodes, this::hasCopy))
                 // Without its files, the service starts again, but never on an outdated directory.
@@ -90,14 +98,22 @@ final class EarlierDirectories {
         List<Directory> newestFirst = directories.stream()
                 .filter(directory -> isOwn(directory) || mayHaveFiles(directory.node()))
                 .filter(directory -> !isOutdated(directory) && !copies.isSentAwayFrom(directory.node()))
-                .sorted(Comparator.comparing((Directory directory) -> directory.lastWriter().since()).reversed())
+                .sorted(Comparator.comparing(
+                                (Directory directory) -> directory.lastWriter().since())
+                        .reversed())
                 .toList();
         boolean isEvident = !newestFirst.isEmpty() && isOwn(newestFirst.get(0));
-        return newestFirst.stream().limit(isEvident ? 1 : newestFirst.size()).map(Directory::node).toList();
+        return newestFirst.stream()
+                .limit(isEvident ? 1 : newestFirst.size())
+                .map(Directory::node)
+                .toList();
     }
 
     private boolean isOwn(Directory directory) {
-        return directory.lastWriter().service().equals(copies.task().getServiceAnnotations().getName());
+        return directory
+                .lastWriter()
+                .service()
+                .equals(copies.task().getServiceAnnotations().getName());
     }
 
     /** Returns whether the directory's last writer has gone on to another node. */
@@ -105,18 +121,22 @@ final class EarlierDirectories {
         Writer last = directory.lastWriter();
         return directories.stream()
                 .flatMap(other -> other.writers().stream())
-                .anyMatch(writer -> writer.service().equals(last.service()) && writer.since().isAfter(last.since()));
+                .anyMatch(writer -> writer.service().equals(last.service())
+                        && writer.since().isAfter(last.since()));
     }
 
     /** Returns whether the node's files are neither older data of the service, nor the data of another service. */
     private boolean hasCopy(PlacementNode node) {
         return hasFiles(node)
                 && (copies.search().isShared(source, node.nodeId())
-                        || !new NodePaths(copies.view(), node.node()).mayBeCreated(source) && directoryOn(node).isEmpty());
+                        || !new NodePaths(copies.view(), node.node()).mayBeCreated(source)
+                                && directoryOn(node).isEmpty());
     }
 
     private Optional<Directory> directoryOn(PlacementNode node) {
-        return directories.stream().filter(directory -> directory.node().getId().equals(node.nodeId())).findFirst();
+        return directories.stream()
+                .filter(directory -> directory.node().getId().equals(node.nodeId()))
+                .findFirst();
     }
 
     private boolean mayHaveFiles(Node node) {

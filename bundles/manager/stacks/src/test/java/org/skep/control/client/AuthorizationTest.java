@@ -1,7 +1,5 @@
 package org.skep.control.client;
 
-import org.skep.stacks.StacksFixture;
-import org.junit.jupiter.api.BeforeEach;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -18,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -63,6 +62,7 @@ import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.stacks.StacksFixture;
 
 /**
  * Tests the leader's authorization of calls that come directly through another manager, without a shell or API
@@ -471,7 +471,12 @@ class AuthorizationTest extends AuthorizationTestBase {
     }
 
     @ParameterizedTest
-    @CsvSource({"OPERATOR, 192.0.2.128/25, FORBIDDEN", "OPERATOR, 169.254.51.0/24, FORBIDDEN", "OPERATOR, 198.51.100.0/24, ''", "ADMIN, 192.0.2.128/25, ''"})
+    @CsvSource({
+        "OPERATOR, 192.0.2.128/25, FORBIDDEN",
+        "OPERATOR, 169.254.51.0/24, FORBIDDEN",
+        "OPERATOR, 198.51.100.0/24, ''",
+        "ADMIN, 192.0.2.128/25, ''"
+    })
     void restrictedOperatorCannotGiveABridgeTheAddressesOfAHost(Role role, String subnet, String outcome)
             throws InterruptedException {
         Node.Builder node = Node.newBuilder().setId("lan");

@@ -1,6 +1,5 @@
 package org.skep.control.client;
 
-import org.skep.stacks.StacksFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,6 +24,7 @@ import org.skep.protocol.access.UserChange;
 import org.skep.protocol.access.UserLimits;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.stacks.StacksFixture;
 import org.skep.store.Revisions;
 
 /** The user {@code operator} is limited to the stacks {@code shop} and {@code preview-*}. */

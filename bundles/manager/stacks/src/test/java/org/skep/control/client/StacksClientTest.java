@@ -1,6 +1,5 @@
 package org.skep.control.client;
 
-import org.skep.stacks.StacksFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.control.testing.Users.ANN;
@@ -21,6 +20,7 @@ import org.skep.protocol.control.StackRevision;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.stacks.StacksFixture;
 
 /** Tests stack calls on the leader and on a follower. */
 class StacksClientTest {

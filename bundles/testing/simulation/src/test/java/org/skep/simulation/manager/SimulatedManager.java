@@ -1,7 +1,5 @@
 package org.skep.simulation.manager;
 
-import org.skep.stacks.StacksFixture;
-import org.skep.stacks.StackOperations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -33,7 +31,6 @@ import org.skep.control.server.network.NetworkReaper;
 import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.ServiceExtensions;
 import org.skep.control.server.service.ServiceWriter;
-import org.skep.stacks.ReleaseReconciler;
 import org.skep.control.server.volume.VolumeController;
 import org.skep.control.testing.FakeConsensus;
 import org.skep.dispatcher.LeaderDispatcher;
@@ -72,6 +69,9 @@ import org.skep.simulation.host.HostReboots;
 import org.skep.simulation.host.HostRequests;
 import org.skep.simulation.host.SimulatedOverlay;
 import org.skep.simulation.time.SimulatedTime;
+import org.skep.stacks.ReleaseReconciler;
+import org.skep.stacks.StackOperations;
+import org.skep.stacks.StacksFixture;
 import org.skep.store.Transaction;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;

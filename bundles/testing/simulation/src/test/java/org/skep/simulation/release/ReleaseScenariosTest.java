@@ -31,7 +31,6 @@ import org.skep.control.server.ManagerFixture;
 import org.skep.control.server.content.ContentMethods;
 import org.skep.control.server.network.FakeOverlayDriver;
 import org.skep.control.server.service.CheckedUpdateWriter;
-import org.skep.stacks.StackMembers;
 import org.skep.git.GitSecrets;
 import org.skep.git.GitStackSource;
 import org.skep.git.SyncController;
@@ -60,6 +59,7 @@ import org.skep.releases.StackPromote;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.simulation.host.SimulatedOverlay;
+import org.skep.stacks.StackMembers;
 import org.skep.store.Revisions;
 import org.skep.store.SpecsInUse;
 

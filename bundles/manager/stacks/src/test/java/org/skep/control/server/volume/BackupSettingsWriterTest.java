@@ -1,6 +1,5 @@
 package org.skep.control.server.volume;
 
-import org.skep.stacks.StacksFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,6 +21,7 @@ import org.skep.protocol.volume.SnapshotRetention;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRequest;
 import org.skep.protocol.volume.VolumeBackupRun;
+import org.skep.stacks.StacksFixture;
 
 /** Tests who may change which backup settings, through deploys. */
 class BackupSettingsWriterTest extends AuthorizationTestBase {

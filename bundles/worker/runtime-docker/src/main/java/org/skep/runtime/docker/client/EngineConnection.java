@@ -1,11 +1,6 @@
 package org.skep.runtime.docker.client;
 
-import com.github.dockerjava.api.exception.BadRequestException;
-import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
-import com.github.dockerjava.api.exception.InternalServerErrorException;
-import com.github.dockerjava.api.exception.NotFoundException;
-import com.github.dockerjava.api.exception.UnauthorizedException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,10 +1,10 @@
 package org.skep.runtime.docker.image;
 
-import com.github.dockerjava.transport.DockerHttpClient.Response;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.transport.DockerHttpClient.Response;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -27,7 +27,6 @@ import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.SwarmImageName;
 import org.skep.api.runtime.SwarmRegistry;
 import org.skep.api.util.KeyedLock;
-import org.skep.runtime.docker.client.EngineConnection;
 import org.skep.runtime.docker.client.EngineErrors;
 import org.skep.runtime.docker.client.EngineGateway;
 import org.slf4j.Logger;
