@@ -1,7 +1,5 @@
 package org.skep.itests.bench;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,7 +45,6 @@ public final class ClusterBench extends MultiHostBench {
         await(() -> orchestrator.isReady(first, fourth));
         step("the writes", () -> measureWrites(first));
         step("the replicas", () -> measureReplicas(first));
-        step("the stack", () -> measureStack(first));
         step("the rolling update", () -> measureUpdate(first));
         step("the idle measurement", this::measureIdle);
         step("the worker failure", () -> measureWorkerFailure(first, fourth));
@@ -132,37 +129,6 @@ public final class ClusterBench extends MultiHostBench {
                 "worker's CPU to start and remove them, " + phase,
                 "of dockerd's",
                 (now[0] - before[0]) / (now[1] - before[1]));
-    }
-
-    /** Uses a host-mode port and DNS round-robin, because swarm mode's routing mesh needs IPVS. */
-    private void measureStack(VirtualHost manager) {
-        String stack = """
-                version: "3.8"
-                services:
-                  a: &service {image: "web:v1", deploy: {endpoint_mode: dnsrr}}
-                  b: *service
-                  c: *service
-                  d: *service
-                  front:
-                    image: "web:v1"
-                    ports: [{target: 80, published: 8080, mode: host}]
-                    deploy: {endpoint_mode: dnsrr, placement: {constraints: [node.role==worker]}}
-                """;
-        Path file = manager.home().resolve("five.yaml");
-        manager.run(stack.getBytes(StandardCharsets.UTF_8), Duration.ofMinutes(1), List.of("tee", file.toString()))
-                .expectSuccess();
-        String url = "http://" + hosts.get(4).address() + ":8080";
-        recordMedian("a stack of five services, until its first response", rounds, round -> {
-            double seconds = timeUntil(
-                    () -> orchestrator.deploy(manager, file, "five" + round),
-                    () -> hosts.runExternally(new byte[0], "curl", "-fsm", "0.2", url)
-                                    .status()
-                            == 0);
-            await(() -> orchestrator.countConvergedServices(manager, "five" + round) == 5);
-            orchestrator.removeStack(manager, "five" + round);
-            awaitNoContainers();
-            return seconds;
-        });
     }
 
     private void measureUpdate(VirtualHost manager) {
