@@ -348,6 +348,27 @@ class MountRulesTest {
         assertThat(hostsOf("db")).containsExactly("host1");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"db", "renamed"})
+    void directoryIsNotOutdatedBecauseAnotherServiceHasLeftIt(String name) {
+        start(db("db", MOVABLE));
+        for (Host host : world.hosts) {
+            run("stack rm app");
+            world.time.advance(20);
+            deploy(db("fix", MOVABLE.replace("!=x", "==" + host.name)));
+            world.time.advance(20);
+            host.write("/srv/db", host.open("/srv/db").with("row"));
+        }
+        run("stack rm app");
+        world.time.advance(20);
+
+        deploy(db(name, MOVABLE));
+        world.time.advance(20);
+
+        assertThat(hostsOf(name)).isEmpty();
+        assertThat(reasons()).contains("on nodes host1, host2");
+    }
+
     @Test
     void newServiceWaitsForTheDirectoryOfARemovedNode() {
         start(db("db", MOVABLE));

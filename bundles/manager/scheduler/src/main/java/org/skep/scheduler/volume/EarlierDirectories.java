@@ -109,20 +109,26 @@ final class EarlierDirectories {
                 .toList();
     }
 
+    /** Returns whether the task's own service has last used this directory. */
     private boolean isOwn(Directory directory) {
-        return directory
-                .lastWriter()
-                .service()
-                .equals(copies.task().getServiceAnnotations().getName());
+        return directory.writers().stream().anyMatch(writer -> isOwn(writer) && !hasMovedOn(writer));
     }
 
-    /** Returns whether the directory's last writer has gone on to another node. */
+    private boolean isOwn(Writer writer) {
+        return writer.service().equals(copies.task().getServiceAnnotations().getName());
+    }
+
+    /** Another service that has moved on does not show where the data of the remaining writers is. */
     private boolean isOutdated(Directory directory) {
-        Writer last = directory.lastWriter();
+        return directory.writers().stream().allMatch(this::hasMovedOn)
+                || directory.writers().stream().anyMatch(writer -> isOwn(writer) && hasMovedOn(writer));
+    }
+
+    private boolean hasMovedOn(Writer writer) {
         return directories.stream()
                 .flatMap(other -> other.writers().stream())
-                .anyMatch(writer -> writer.service().equals(last.service())
-                        && writer.since().isAfter(last.since()));
+                .anyMatch(later -> later.service().equals(writer.service())
+                        && later.since().isAfter(writer.since()));
     }
 
     /** Returns whether the node's files are neither older data of the service, nor the data of another service. */
