@@ -11,7 +11,9 @@ public interface StoredLog {
     void replay(StateMachine target) throws IOException;
 
     /** Returns the snapshot if it includes entries after the index. Changes no file. */
-    Optional<Snapshot> snapshotAfter(long index) throws IOException;
+    default Optional<Snapshot> snapshotAfter(long index) throws IOException {
+        return Optional.empty();
+    }
 
     /** @param state the input of {@link StateMachine#readSnapshot} */
     record Snapshot(long index, InputStream state) {}
