@@ -80,7 +80,7 @@ public record MountRecords(View view) {
     private Optional<Node> changedNode(Task task) {
         List<MountSource> sources = new MountSources(view)
                 .of(task).stream()
-                        .filter(source -> source.isPath() && source.autoCreated() && !source.isSystemPath())
+                        .filter(source -> source.isPath() && !source.isSystemPath())
                         .toList();
         return view.nodes()
                 .get(task.getNodeId())

@@ -117,15 +117,16 @@ public record NodePaths(View view, Node node) {
                     .filter(path -> path.getPath().equals(source.name()))
                     .findFirst();
             HostPathState state = stateBeforeStart(task, source);
-            Origin origin =
-                    switch (state) {
+            Origin origin = !source.autoCreated()
+                    ? Origin.EXISTED
+                    : switch (state) {
                         case PATH_MISSING -> Origin.CREATED;
                         case PATH_EMPTY, PATH_PRESENT -> Origin.EXISTED;
                         default -> Origin.UNKNOWN;
                     };
             MountedPath.Builder next = earlier.map(MountedPath::toBuilder)
                     .orElse(MountedPath.newBuilder().setPath(source.name()).setOrigin(origin));
-            if (origin != Origin.UNKNOWN) {
+            if (state != HostPathState.PATH_UNKNOWN) {
                 next.setHadFiles(state == HostPathState.PATH_PRESENT);
             }
             if (origin == Origin.CREATED) {
