@@ -348,25 +348,41 @@ class MountRulesTest {
         assertThat(hostsOf("db")).containsExactly("host1");
     }
 
+    /** Each step runs a service on a host, and removes the service. */
     @ParameterizedTest
-    @ValueSource(strings = {"db", "renamed"})
-    void directoryIsNotOutdatedBecauseAnotherServiceHasLeftIt(String name) {
-        start(db("db", MOVABLE));
-        for (Host host : world.hosts) {
+    @CsvSource({
+        "db@1 fix@1 fix@2, db, ''",
+        "db@1 fix@1 fix@2, new, ''",
+        "db@1 db@2 new@1, db, ''",
+        "db@1 new@2 fix@1, db, ''",
+        "db@1 new@1 new@2 fix@1, db, ''",
+        "db@1 db@2, new, host2",
+        "db@2 db@1, db, host1",
+        "db@1 db@2, db, host2",
+        "old@1 db@2, db, host2"
+    })
+    void newServiceWaitsUnlessTheNewestDirectoryIsEvident(String steps, String name, String expected) {
+        for (boolean created : List.of(true, false)) {
+            String path = "/srv/created-" + created;
+            String mount = "volumes: [{type: bind, source: " + path + ", target: /files, bind: {create_host_path: "
+                    + created + "}}], deploy: {placement: {constraints: [node.hostname%s]}}";
+            for (String step : steps.split(" ")) {
+                Host host = step.endsWith("1") ? first : second;
+                host.write(path, host.open(path).with(step));
+                deploy(db(step.split("@")[0], mount.formatted("==" + host.name)));
+                world.time.advance(20);
+                run("stack rm app");
+                world.time.advance(20);
+            }
+
+            deploy(db(name, mount.formatted("!=x")));
+            world.time.advance(20);
+
+            assertThat(String.join(",", hostsOf(name))).as(path).isEqualTo(expected);
+            assertThat(reasons().contains("on nodes host1, host2")).isEqualTo(expected.isEmpty());
             run("stack rm app");
             world.time.advance(20);
-            deploy(db("fix", MOVABLE.replace("!=x", "==" + host.name)));
-            world.time.advance(20);
-            host.write("/srv/db", host.open("/srv/db").with("row"));
         }
-        run("stack rm app");
-        world.time.advance(20);
-
-        deploy(db(name, MOVABLE));
-        world.time.advance(20);
-
-        assertThat(hostsOf(name)).isEmpty();
-        assertThat(reasons()).contains("on nodes host1, host2");
     }
 
     @Test

@@ -102,7 +102,7 @@ final class EarlierDirectories {
                                 (Directory directory) -> directory.lastWriter().since())
                         .reversed())
                 .toList();
-        boolean isEvident = !newestFirst.isEmpty() && isOwn(newestFirst.get(0));
+        boolean isEvident = !newestFirst.isEmpty() && isOwn(newestFirst.get(0).lastWriter());
         return newestFirst.stream()
                 .limit(isEvident ? 1 : newestFirst.size())
                 .map(Directory::node)
@@ -118,10 +118,9 @@ final class EarlierDirectories {
         return writer.service().equals(copies.task().getServiceAnnotations().getName());
     }
 
-    /** Another service that has moved on does not show where the data of the remaining writers is. */
+    /** Skep cannot distinguish a renamed service from an unrelated service, so all writers must have left. */
     private boolean isOutdated(Directory directory) {
-        return directory.writers().stream().allMatch(this::hasMovedOn)
-                || directory.writers().stream().anyMatch(writer -> isOwn(writer) && hasMovedOn(writer));
+        return directory.writers().stream().allMatch(this::hasMovedOn);
     }
 
     private boolean hasMovedOn(Writer writer) {
