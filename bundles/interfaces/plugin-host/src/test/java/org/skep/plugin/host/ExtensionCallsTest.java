@@ -37,6 +37,7 @@ import org.skep.protocol.extension.PluginWrite;
 import org.skep.protocol.extension.PurgePluginRequest;
 import org.skep.protocol.extension.SetPluginSettingsRequest;
 import org.skep.protocol.revision.Requester;
+import org.skep.stacks.StacksFixture;
 import org.skep.store.backup.Backup;
 import org.skep.store.testing.ManualLoops;
 
@@ -60,6 +61,8 @@ class ExtensionCallsTest {
     void start() {
         managers.electLeader("a");
         LocalControlFixture leader = managers.get("a").local;
+        StacksFixture.install(leader);
+        StacksFixture.install(managers.get("b").local);
         leader.methods()
                 .bindProvider(new ExtensionOperations(
                         leader.store(), extensions, new PlacementStrategyRegistry(), leader.drivers()));
