@@ -136,7 +136,7 @@ public final class SimulatedSwarm implements AutoCloseable {
     private SimulatedSwarm(Instant start, List<Message> objects) {
         loops.stall(Duration.between(now(), start));
         store.write(tx -> objects.forEach(tx::create));
-        fixture.methods().bindProvider(volumeBackups);
+        List.of(volumeBackups, stacks, backups).forEach(fixture.methods()::bindProvider);
         fixture.becomeLeader();
         fixture.broker(agents);
         context.watches().setStore(Optional.of(store));
