@@ -348,7 +348,6 @@ class MountRulesTest {
         assertThat(hostsOf("db")).containsExactly("host1");
     }
 
-    /** Each step runs a service on a host, and removes the service. */
     @ParameterizedTest
     @CsvSource({
         "db@1 fix@1 fix@2, db, ''",
@@ -356,6 +355,8 @@ class MountRulesTest {
         "db@1 db@2 new@1, db, ''",
         "db@1 new@2 fix@1, db, ''",
         "db@1 new@1 new@2 fix@1, db, ''",
+        "old@1 db@1 db@2 -@2, new, ''",
+        "db@1 db@2 fix@1 -@2, new, ''",
         "db@1 db@2, new, host2",
         "db@2 db@1, db, host1",
         "db@1 db@2, db, host2",
@@ -364,16 +365,7 @@ class MountRulesTest {
     void newServiceWaitsUnlessTheNewestDirectoryIsEvident(String steps, String name, String expected) {
         for (boolean created : List.of(true, false)) {
             String path = "/srv/created-" + created;
-            String mount = "volumes: [{type: bind, source: " + path + ", target: /files, bind: {create_host_path: "
-                    + created + "}}], deploy: {placement: {constraints: [node.hostname%s]}}";
-            for (String step : steps.split(" ")) {
-                Host host = step.endsWith("1") ? first : second;
-                host.write(path, host.open(path).with(step));
-                deploy(db(step.split("@")[0], mount.formatted("==" + host.name)));
-                world.time.advance(20);
-                run("stack rm app");
-                world.time.advance(20);
-            }
+            String mount = runAndRemove(steps, path, created);
 
             deploy(db(name, mount.formatted("!=x")));
             world.time.advance(20);
@@ -383,6 +375,67 @@ class MountRulesTest {
             run("stack rm app");
             world.time.advance(20);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void newServiceStartsEmptyIfTheNewestDirectoryWasDeleted(boolean created) {
+        deploy(db("new", runAndRemove("db@1 db@2 -@2", "/srv/db", created).formatted("!=x")));
+        world.time.advance(20);
+
+        if (!created) {
+            assertThat(reasons()).contains("create the path");
+            second.open("/srv/db");
+            world.time.advance(12);
+        }
+        assertThat(hostsOf("new")).containsExactly("host2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"db@1 db@2, new", "old@1 db@2, db"})
+    void replacementDoesNotTakeTheDirectoryOfARemovedService(String steps, String name) {
+        deploy(db(name, runAndRemove(steps, "/srv/db", false).formatted("!=x")));
+        world.time.advance(20);
+
+        assertFails("node drain --wait host2", "directory on node host1 for another service");
+        assertThat(hostsOf(name)).containsExactly("host2");
+    }
+
+    @Test
+    void replacementDoesNotTakeTheDirectoryThatAnotherServiceHasLeft() {
+        startAndMoveToSecondHost();
+        deploy(db("db", MOVABLE) + "  other: {image: other, " + MOVABLE.replace("!=x", "==host2") + "}");
+        world.time.advance(20);
+        deploy(db("db", MOVABLE) + "  other: {image: other, " + MOVABLE + "}");
+        world.time.advance(20);
+
+        second.powerOff(/* orderly= */ false);
+        world.time.advance(60);
+
+        assertThat(world.working("app_other")).noneMatch(task -> task.host.equals(first));
+    }
+
+    /**
+     * Each step runs a service on a host, and removes the service. The name "-" deletes the directory instead.
+     *
+     * @return a format for the keys of a service, whose argument is the end of a constraint
+     */
+    private String runAndRemove(String steps, String path, boolean created) {
+        String mount = "volumes: [{type: bind, source: " + path + ", target: /files, bind: {create_host_path: "
+                + created + "}}], deploy: {placement: {constraints: [node.hostname%s]}}";
+        for (String step : steps.split(" ")) {
+            Host host = step.endsWith("1") ? first : second;
+            if (step.startsWith("-")) {
+                host.directories.remove(path);
+                continue;
+            }
+            host.write(path, host.open(path).with(step));
+            deploy(db(step.split("@")[0], mount.formatted("==" + host.name)));
+            world.time.advance(20);
+            run("stack rm app");
+            world.time.advance(20);
+        }
+        return mount;
     }
 
     @Test

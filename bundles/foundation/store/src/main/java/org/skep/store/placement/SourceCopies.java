@@ -58,12 +58,15 @@ public record SourceCopies(View view, MountSearch search, Task task) {
         if (!source.holdsData() || isSentAway || hasRejoined) {
             return Optional.empty();
         }
+        NodePaths paths = paths(nodeId);
+        boolean isOnlyReplica = new VolumeUse(view).isSingleSlot(task, Mount.getDefaultInstance());
+        if (isOnlyReplica && paths.isWrittenBy(source, task)) {
+            return Optional.of("earlier tasks");
+        }
         // The user may have no access to the other service, so the message does not name it.
-        return paths(nodeId).hasOnlyOtherWriters(source, task)
-                ? Optional.of("another service")
-                : Optional.of("earlier tasks")
-                        .filter(any -> paths(nodeId).isWrittenBy(source, task)
-                                && new VolumeUse(view).isSingleSlot(task, Mount.getDefaultInstance()));
+        return Optional.of("another service")
+                .filter(any ->
+                        paths.hasOnlyOtherWriters(source, task) || isOnlyReplica && paths.hasFormerWriter(source, task));
     }
 
     /** A removed node has no labels any more, so only a constraint that names another node excludes it. */
@@ -118,7 +121,7 @@ public record SourceCopies(View view, MountSearch search, Task task) {
                                 ? "; "
                                         + BindMounts.startEmptyAdvice(
                                                 task.getServiceAnnotations().getName())
-                                : "");
+                                : ", or create the path there");
         String note = view.nodes().all().stream()
                 .filter(node -> source.isPath() && Outdated.meetsConstraints(node, task.getSpec()))
                 .filter(node -> !hostname.equals(Optional.of(Names.of(node))))

@@ -1,5 +1,7 @@
 package org.skep.store.volume;
 
+import org.skep.protocol.Names;
+import org.skep.protocol.Service;
 import com.google.protobuf.Timestamp;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -96,6 +98,26 @@ public record NodePaths(View view, Node node) {
                         .filter(path -> path.containsWriters(serviceName(task)))
                         .isEmpty()
                 && atOrBelow(source).anyMatch(path -> path.getOrigin() != Origin.EXISTED && path.getWritersCount() > 0);
+    }
+
+    /** Returns whether another service has written to the directory, and was removed or runs elsewhere now. */
+    public boolean hasFormerWriter(MountSource source, Task task) {
+        return find(source).stream()
+                .flatMap(path -> path.getWritersMap().keySet().stream())
+                .filter(writer -> !writer.equals(serviceName(task)))
+                .anyMatch(writer -> view.services()
+                        .named(writer)
+                        .filter(service -> uses(service, source))
+                        .isEmpty());
+    }
+
+    /** A global service has no records of its sources, because its tasks never change their nodes. */
+    private boolean uses(Service service, MountSource source) {
+        return service.getSpec().hasGlobal()
+                || service.getSpec().hasGlobalJob()
+                || service.getUsedSourcesList().stream()
+                        .anyMatch(used -> used.getSource().equals(source.name())
+                                && used.getHostname().equals(Names.of(node)));
     }
 
     /** Returns whether the task's service has written to the directory since the upgrade that records its origin. */

@@ -96,7 +96,7 @@ final class EarlierDirectories {
             return List.of();
         }
         List<Directory> newestFirst = directories.stream()
-                .filter(directory -> isOwn(directory) || mayHaveFiles(directory.node()))
+                .filter(directory -> isOwn(directory) || mayHaveFiles(directory.node()) || replacesFiles(directory))
                 .filter(directory -> !isOutdated(directory) && !copies.isSentAwayFrom(directory.node()))
                 .sorted(Comparator.comparing(
                                 (Directory directory) -> directory.lastWriter().since())
@@ -123,9 +123,20 @@ final class EarlierDirectories {
         return directory.writers().stream().allMatch(this::hasMovedOn);
     }
 
-    private boolean hasMovedOn(Writer writer) {
+    /** Such a directory counts even after its deletion, so that its outdated predecessor does not take its place. */
+    private boolean replacesFiles(Directory directory) {
         return directories.stream()
-                .flatMap(other -> other.writers().stream())
+                .filter(earlier -> mayHaveFiles(earlier.node()))
+                .flatMap(earlier -> earlier.writers().stream())
+                .anyMatch(writer -> hasMovedTo(writer, directory));
+    }
+
+    private boolean hasMovedOn(Writer writer) {
+        return directories.stream().anyMatch(other -> hasMovedTo(writer, other));
+    }
+
+    private static boolean hasMovedTo(Writer writer, Directory directory) {
+        return directory.writers().stream()
                 .anyMatch(later -> later.service().equals(writer.service())
                         && later.since().isAfter(writer.since()));
     }
