@@ -210,6 +210,11 @@ public final class SplitMonitor {
     private final class ResolverNode implements SplitResolver.Node {
 
         @Override
+        public String id() {
+            return resolverNodeId;
+        }
+
+        @Override
         public Optional<GenerationReport> ownReport() {
             return reports.own();
         }
