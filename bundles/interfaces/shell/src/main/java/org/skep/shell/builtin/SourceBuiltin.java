@@ -137,6 +137,11 @@ final class SourceBuiltin implements Builtin {
             Optional<byte[]> content = in.peekFile(start -> syntaxCheck.isPresent());
             if (content.isPresent()) {
                 requireValidSyntax(content.get(), syntaxCheck.orElseThrow());
+            } else if (syntaxCheck.isPresent()) {
+                session.err()
+                        .print("WARNING! The batch has paused or is very large, so its commands run as they arrive,"
+                                + " without a syntax check of the whole batch.\n");
+                session.err().flush();
             }
             BatchReader reader = new BatchReader(new BufferedInputStream(in));
             Optional<BatchReader.Command> command = next(reader);

@@ -422,6 +422,16 @@ class ShellTest {
     }
 
     @Test
+    void warnsIfScriptRunsWithoutSyntaxCheck() throws InterruptedException {
+        byte[] script = ("echo a\nexit\n" + "#\n".repeat(5 << 20)).getBytes(StandardCharsets.UTF_8);
+
+        Result result = session.run("source -", script);
+
+        assertThat(result.out()).isEqualTo("a\n");
+        assertThat(result.err()).contains("without a syntax check");
+    }
+
+    @Test
     void rejectsRecursiveScript(@TempDir Path directory) throws Exception {
         Path script = directory.resolve("a.skep");
         Files.writeString(script, "echo a\nsource " + script + "\n");
