@@ -1,10 +1,10 @@
 package org.skep.control;
 
+import io.grpc.stub.BlockingClientCall;
 import java.time.InstantSource;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.protocol.control.ListRequest;
@@ -18,7 +18,7 @@ import org.skep.store.backup.Backup;
 import org.skep.store.backup.Inventory;
 
 /** Creates and restores backups of the swarm. */
-public record Backups(LeaderStub api, Supplier<String> localNodeId, InstantSource clock) {
+public record Backups(LeaderStub api, InstantSource clock) {
 
     /** The largest gRPC message that other managers accept. */
     private static final int MAX_MESSAGE_BYTES = 4_000_000;
@@ -80,26 +80,28 @@ public record Backups(LeaderStub api, Supplier<String> localNodeId, InstantSourc
                 .setDryRun(dryRun)
                 .setBy(by)
                 .build();
-        if (request.getSerializedSize() > MAX_MESSAGE_BYTES) {
-            requireLocalLeader(request.getSerializedSize());
-        }
-        return api.list(leader -> leader.restoreObjects(request), StackChangeList::getChangesList);
+        return api.list(
+                request.getSerializedSize() > MAX_MESSAGE_BYTES
+                        ? sendInParts(request)
+                        : leader -> leader.restoreObjects(request),
+                StackChangeList::getChangesList);
+    }
+
+    private static LeaderStub.LeaderCall<BlockingClientCall<?, StackChangeList>> sendInParts(
+            RestoreObjectsRequest request) {
+        return leader -> {
+            BlockingClientCall<RestoreObjectsRequest, StackChangeList> call = leader.restoreObjectsInParts();
+            call.write(request.toBuilder().clearObjects().build());
+            for (ObjectChange object : request.getObjectsList()) {
+                call.write(RestoreObjectsRequest.newBuilder().addObjects(object).build());
+            }
+            call.halfClose();
+            return call;
+        };
     }
 
     private static boolean isUserObject(ObjectChange object) {
         return USER_OBJECT_KINDS.contains(object.getObjectCase())
                 && (!object.hasRevision() || object.getRevision().hasStack());
-    }
-
-    /** Fails unless this node is the leader. A call to the local leader has no message size limit. */
-    private void requireLocalLeader(int size) {
-        String leader = new Clusters(api).managers().getLeader();
-        if (!leader.equals(localNodeId.get())) {
-            throw SkepException.state(
-                    "TOO_LARGE",
-                    "the backup has " + size
-                            + " bytes of services, secrets and configs, too many to send to the leader",
-                    "run it on the leader, node " + leader);
-        }
     }
 }

@@ -52,6 +52,11 @@ public final class BackupOperations implements ControlMethods {
                 request -> Inventory.of(store.view()).toList(),
                 part -> ObjectList.newBuilder().addAllObjects(part).build());
         api.addList(ControlGrpc.getRestoreObjectsMethod(), this::restore, StackOperations::toChunk);
+        api.addClientStream(ControlGrpc.getRestoreObjectsInPartsMethod(), parts -> {
+            RestoreObjectsRequest.Builder request = RestoreObjectsRequest.newBuilder();
+            parts.forEach(request::mergeFrom);
+            return StackOperations.toChunk(restore(request.build()));
+        });
     }
 
     /** Restores the objects that users created. They are validated like new objects. */

@@ -32,7 +32,7 @@ class RandomRunTest {
     private static final Map<String, String> EXCLUDED = Map.ofEntries(
             Map.entry("SetVolumeBackupPolicy|RemoveVolume", "see VolumeDataModelTest"),
             Map.entry(
-                    "RestoreObjects|ForgetVolumeSnapshots|RemoveSecret|(Restore|ExistingData|StartedServices|Sync)Controller",
+                    "RestoreObjects(InParts)?|ForgetVolumeSnapshots|RemoveSecret|(Restore|ExistingData|StartedServices|Sync)Controller",
                     "see ReleaseModelTest"),
             Map.entry("deploy.update_config.max_failure_ratio", "the key permits failures; see UpdateInvariantsTest"),
             Map.entry(

@@ -297,7 +297,7 @@ public final class FakeControl extends StubControl {
 
     @Override
     public Backups backups() {
-        return new Backups(leader(), () -> Fakes.NODE, () -> Instant.parse("2026-12-23T14:00:00Z"));
+        return new Backups(leader(), () -> Instant.parse("2026-12-23T14:00:00Z"));
     }
 
     @Override

@@ -70,7 +70,7 @@ class StackRestoreTest {
         Control control = new StubControl(leader) {
             @Override
             public Backups backups() {
-                return new Backups(leader(), () -> node, swarm::now);
+                return new Backups(leader(), swarm::now);
             }
         };
         StackRestore command = new StackRestore(

@@ -70,7 +70,7 @@ class ScheduledBackupsTest {
         Control control = new StubControl(leader) {
             @Override
             public Backups backups() {
-                return new Backups(leader(), () -> "alpha", () -> Instant.EPOCH);
+                return new Backups(leader(), () -> Instant.EPOCH);
             }
         };
         scheduled = new ScheduledBackups(config, control, store, loops);

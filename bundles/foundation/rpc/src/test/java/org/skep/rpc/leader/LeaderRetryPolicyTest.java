@@ -30,7 +30,7 @@ class LeaderRetryPolicyTest {
         LeaderRetryPolicy terms = LeaderRetryPolicy.of(method);
 
         assertThat(terms.kind() == Kind.STREAM)
-                .isEqualTo(List.of("Exec", "ReadLogs").contains(method.getBareMethodName()));
+                .isEqualTo(List.of("Exec", "ReadLogs", "RestoreObjectsInParts").contains(method.getBareMethodName()));
         assertThat(terms.kind() == Kind.WRITE)
                 .isEqualTo(!terms.change().getLook().isEmpty());
         ProtoMethodDescriptorSupplier declared = (ProtoMethodDescriptorSupplier) method.getSchemaDescriptor();

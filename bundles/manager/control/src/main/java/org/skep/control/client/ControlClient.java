@@ -194,7 +194,7 @@ public final class ControlClient implements Control {
 
     @Override
     public Backups backups() {
-        return new Backups(leader(), node::id, InstantSource.system());
+        return new Backups(leader(), InstantSource.system());
     }
 
     @Override

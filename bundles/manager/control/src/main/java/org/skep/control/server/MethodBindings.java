@@ -1,5 +1,7 @@
 package org.skep.control.server;
 
+import java.util.ArrayList;
+import io.grpc.stub.StreamObserver;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCallHandler;
@@ -55,6 +57,28 @@ public final class MethodBindings {
                 method,
                 ServerCalls.asyncServerStreamingCall((request, responses) ->
                         ChunkedResponse.send(responses, () -> handler.apply(request), toChunk)));
+    }
+
+    /** Adds a method whose request arrives in parts. The handler runs only if the client has sent all parts. */
+    public <Q, A> void addClientStream(MethodDescriptor<Q, A> method, Function<List<Q>, A> handler) {
+        add(method, ServerCalls.asyncClientStreamingCall(responses -> new StreamObserver<Q>() {
+            private final List<Q> parts = new ArrayList<>();
+
+            @Override
+            public void onNext(Q part) {
+                parts.add(part);
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                parts.clear();
+            }
+
+            @Override
+            public void onCompleted() {
+                GrpcResponses.sendUnary(responses, () -> handler.apply(parts));
+            }
+        }));
     }
 
     public <Q, A> void addServerStream(MethodDescriptor<Q, A> method, ServerCalls.ServerStreamingMethod<Q, A> handler) {

@@ -1,5 +1,11 @@
 package org.skep.control.client;
 
+import org.skep.store.backup.Backup;
+import org.skep.protocol.ConfigSpec;
+import org.skep.protocol.Annotations;
+import org.skep.control.Control;
+import java.util.stream.IntStream;
+import com.google.protobuf.ByteString;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.control.testing.Users.ANN;
@@ -81,5 +87,24 @@ class StacksClientTest {
         assertThatThrownBy(() -> stacks.history("shop"))
                 .isInstanceOf(SkepException.class)
                 .hasMessage("no such stack: shop");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void restoresBackupThatExceedsTheSizeOfAMessage(String manager) {
+        Control control = managers.get(manager).control;
+        List<String> names = IntStream.range(0, 10).mapToObj(i -> "c" + i).toList();
+        names.forEach(name -> control.configs()
+                .create(ConfigSpec.newBuilder()
+                        .setAnnotations(Annotations.newBuilder().setName(name))
+                        .setData(ByteString.copyFrom(new byte[500_000]))
+                        .build()));
+        Backup backup = control.backups().take(manager, "1");
+        names.forEach(control.configs()::remove);
+
+        assertThat(control.backups().restore(backup, true, ANN)).hasSize(10);
+        assertThat(control.configs().list()).isEmpty();
+        control.backups().restore(backup, false, ANN);
+        assertThat(control.configs().list()).hasSize(10);
     }
 }
