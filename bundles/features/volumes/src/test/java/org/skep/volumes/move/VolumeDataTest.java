@@ -602,6 +602,14 @@ class VolumeDataTest {
         assertThat(removal.getDeletedOnList()).containsExactly("host-a");
         assertThat(removal.getLeftList()).containsExactly("node host-b did not report its data");
         assertThat(swarm.nodes.content).containsOnlyKeys("b");
+
+        slow.set(false);
+        RemoveVolumeRequest.Builder again = RemoveVolumeRequest.newBuilder().setReference("data");
+        assertRefused("NOT_FOUND", "data", () -> swarm.volumes.remove(again.build()));
+        assertThat(swarm.volumes.remove(again.setLeftovers(true).build()).getDeletedOnList())
+                .containsExactly("host-b");
+        assertThat(swarm.nodes.content).isEmpty();
+        assertRefused("NOT_FOUND", "data", () -> swarm.volumes.remove(again.build()));
     }
 
     @Test

@@ -40,8 +40,12 @@ public final class NameValidator {
         }
     }
 
+    public static boolean isVolume(String name) {
+        return VOLUME.matcher(name).matches();
+    }
+
     public static void checkVolume(String name) {
-        if (!VOLUME.matcher(name).matches()) {
+        if (!isVolume(name)) {
             throw invalid(
                     "invalid volume name \"" + ErrorValues.sanitize(name) + "\"",
                     "2 to 255 characters of letters, digits, -, _ and ., beginning with a letter or digit");

@@ -84,6 +84,12 @@ record VolumeDataRemover(Volume volume, View view) {
         return result.build();
     }
 
+    /** Returns whether a node reports data in a volume that Skep has created. */
+    boolean hasOwnData(NodeRequestBroker broker) {
+        return findData(broker, List.copyOf(view.nodes().all())).values().stream()
+                .anyMatch(data -> data.getHasContent() && !data.getExternal());
+    }
+
     /** Returns the names of the unlisted nodes that report data, or that have recorded data and report nothing. */
     private List<String> otherHolders(List<String> listed, Map<String, VolumeData> found) {
         return Stream.concat(

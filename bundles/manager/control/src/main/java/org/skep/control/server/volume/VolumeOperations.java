@@ -197,7 +197,8 @@ public final class VolumeOperations implements ControlMethods {
      */
     public VolumeRemoval remove(RemoveVolumeRequest request) {
         View view = store.view();
-        Volume volume = ReferenceResolver.volume(view, request.getReference());
+        Volume volume = findLeftovers(view, request)
+                .orElseGet(() -> ReferenceResolver.volume(view, request.getReference()));
         store.requireLeader();
         VolumeLease.requireIdle(volume);
         checkUnused(view, volume);
@@ -215,6 +216,20 @@ public final class VolumeOperations implements ControlMethods {
             return null;
         });
         return result;
+    }
+
+    /** Returns a volume that is not stored, for the data that a node has kept because it missed a removal. */
+    private Optional<Volume> findLeftovers(View view, RemoveVolumeRequest request) {
+        String name = request.getReference();
+        if (!request.getLeftovers()
+                || !NameValidator.isVolume(name)
+                || view.volumes().get(name).or(() -> view.volumes().named(name)).isPresent()) {
+            return Optional.empty();
+        }
+        Volume.Builder volume = Volume.newBuilder().setId(name);
+        volume.getSpecBuilder().getAnnotationsBuilder().setName(name);
+        volume.getSpecBuilder().getDriverBuilder().setName(VolumeLocations.LOCAL_DRIVER);
+        return Optional.of(volume.build()).filter(any -> new VolumeDataRemover(any, view).hasOwnData(store.broker()));
     }
 
     /** Keeps the record of the last current copy, so that no task starts on outdated data without a command. */
