@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -26,20 +26,26 @@ public final class JavaCheck implements HostCheck {
 
     private static final int MAX_HEAP_PERCENT = 85;
 
+    /** The serial collector pauses for more than a second with this much data. */
+    private static final int MAX_SERIAL_MEBIBYTES = 512;
+
     private final String skepVersion;
     private final Path executable;
-    private final LongSupplier heapPercent;
+    private final Supplier<Heap> heap;
+
+    /** @param usedMebibytes the size after the last garbage collection */
+    record Heap(long usedMebibytes, long maxMebibytes, boolean hasSerialCollector) {}
 
     @Activate
     public JavaCheck(@Reference NodeConfig config) {
-        this(config.version(), Path.of("/proc/self/exe"), JavaCheck::heapPercentAfterCollection);
+        this(config.version(), Path.of("/proc/self/exe"), JavaCheck::readHeap);
     }
 
     /** @param executable a link to the running program */
-    JavaCheck(String skepVersion, Path executable, LongSupplier heapPercent) {
+    JavaCheck(String skepVersion, Path executable, Supplier<Heap> heap) {
         this.skepVersion = skepVersion;
         this.executable = executable;
-        this.heapPercent = heapPercent;
+        this.heap = heap;
     }
 
     @Override
@@ -57,7 +63,14 @@ public final class JavaCheck implements HostCheck {
                     "The daemon runs the old version, and can fail when it loads a library of the new version.",
                     "Run \"systemctl restart skepd\". Tasks keep running."));
         }
-        long percent = heapPercent.getAsLong();
+        Heap current = heap.get();
+        if (current.hasSerialCollector() && current.usedMebibytes() > MAX_SERIAL_MEBIBYTES) {
+            findings.add(Finding.warning(
+                    "the heap has grown to " + current.usedMebibytes() + " MiB, too much for the serial collector",
+                    "Its pauses can cause elections, and make workers connect again.",
+                    "Run \"systemctl restart skepd\", which selects G1. Restart one manager at a time."));
+        }
+        long percent = current.usedMebibytes() * 100 / current.maxMebibytes();
         if (percent >= MAX_HEAP_PERCENT) {
             findings.add(Finding.warning(
                     "the heap is " + percent + "% full after a garbage collection",
@@ -67,14 +80,16 @@ public final class JavaCheck implements HostCheck {
         return findings;
     }
 
-    private static long heapPercentAfterCollection() {
+    private static Heap readHeap() {
         long used = ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP)
                 .map(MemoryPoolMXBean::getCollectionUsage)
                 .filter(Objects::nonNull)
                 .mapToLong(MemoryUsage::getUsed)
                 .sum();
-        return used * 100 / Runtime.getRuntime().maxMemory();
+        boolean isSerial = ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .anyMatch(collector -> collector.getName().equals("MarkSweepCompact"));
+        return new Heap(used >> 20, Runtime.getRuntime().maxMemory() >> 20, isSerial);
     }
 
     /** Omits the JVM's arguments and the environment, which can contain the password of a proxy. */

@@ -177,11 +177,18 @@ class DoctorTest {
     void reportsAReplacedJavaAndAFullHeap() throws IOException {
         Path link = Files.createSymbolicLink(directory.resolve("exe"), Path.of("/usr/bin/java (deleted)"));
 
-        assertThat(new JavaCheck("1", link, () -> 90).run())
+        assertThat(new JavaCheck("1", link, () -> new JavaCheck.Heap(900, 1000, false)).run())
                 .extracting(Finding::problem)
                 .containsExactly(
                         "Java was updated or removed after skepd started",
                         "the heap is 90% full after a garbage collection");
-        assertThat(new JavaCheck("1", directory, () -> 50).run()).isEmpty();
+        assertThat(new JavaCheck("1", directory, () -> new JavaCheck.Heap(500, 1000, true)).run()).isEmpty();
+    }
+
+    @Test
+    void reportsAHeapThatHasOutgrownTheSerialCollector() throws IOException {
+        assertThat(new JavaCheck("1", directory, () -> new JavaCheck.Heap(600, 4096, true)).run())
+                .extracting(Finding::problem)
+                .containsExactly("the heap has grown to 600 MiB, too much for the serial collector");
     }
 }

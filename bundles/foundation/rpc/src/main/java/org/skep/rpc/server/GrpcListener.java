@@ -32,7 +32,9 @@ final class GrpcListener {
     /** The minimum that gRPC allows: its {@code KeepAliveManager} rounds smaller values up. */
     private static final long KEEPALIVE_MILLIS = 10_000;
 
-    private static final long KEEPALIVE_TIMEOUT_MILLIS = 3_000;
+    /** Includes this manager's own pauses, such as a full garbage collection, which takes seconds in a large swarm. */
+    private static final long KEEPALIVE_TIMEOUT_MILLIS = 20_000;
+
     private static final long IDLE_TIMEOUT_SECONDS = 300;
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
