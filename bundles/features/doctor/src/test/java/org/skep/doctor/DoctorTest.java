@@ -182,7 +182,8 @@ class DoctorTest {
                 .containsExactly(
                         "Java was updated or removed after skepd started",
                         "the heap is 90% full after a garbage collection");
-        assertThat(new JavaCheck("1", directory, () -> new JavaCheck.Heap(500, 1000, true)).run()).isEmpty();
+        assertThat(new JavaCheck("1", directory, () -> new JavaCheck.Heap(500, 1000, true)).run())
+                .isEmpty();
     }
 
     @Test

@@ -8,7 +8,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.skep.api.swarm.ServiceOption;
 import org.skep.control.schedule.CronSchedule;
+import org.skep.protocol.Annotations;
 import org.skep.protocol.RestartPolicy.RestartCondition;
+import org.skep.protocol.ServiceSpec;
 import org.skep.shell.commands.value.ValueErrors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -105,6 +107,20 @@ public final class PluginFlags {
         }
     }
 
+    /** Warns about each value to remove that the service lacks, for example a route without its options. */
+    public List<String> removalWarnings(ParsedFlags parsed, ServiceSpec before) {
+        List<String> warnings = new ArrayList<>();
+        for (ServiceOption option : declared) {
+            String flag = option.flag() + "-rm";
+            Set<String> present = values(before.getAnnotations(), option);
+            if (option.type() == ServiceOption.Type.LIST && !present.containsAll(parsed.<String>values(flag))) {
+                warnings.add(flag + " removes only values that match exactly; the service has "
+                        + (present.isEmpty() ? "none" : String.join(" ", present)));
+            }
+        }
+        return warnings;
+    }
+
     private List<ServiceFlag> flags(ServiceOption option) {
         // picocli uses the description as a format string.
         String help = option.help().replace("%", "%%");
@@ -149,11 +165,16 @@ public final class PluginFlags {
     }
 
     private static void editList(ServiceDraft draft, ServiceOption option, Consumer<Set<String>> edit) {
-        String label = draft.spec().getAnnotations().getLabelsOrDefault(option.label(), "");
-        Set<String> values = new LinkedHashSet<>(List.of(label.split("\\s+")));
-        values.remove("");
+        Set<String> values = values(draft.spec().getAnnotations(), option);
         edit.accept(values);
         setLabel(draft, option, String.join(" ", values));
+    }
+
+    private static Set<String> values(Annotations service, ServiceOption option) {
+        String label = service.getLabelsOrDefault(option.label(), "");
+        Set<String> values = new LinkedHashSet<>(List.of(label.split("\\s+")));
+        values.remove("");
+        return values;
     }
 
     private static void setLabel(ServiceDraft draft, ServiceOption option, String value) {

@@ -71,7 +71,9 @@ public final class NodeDrain implements ShellCommand, Validatable {
             description = "Stop the tasks at once, and also the tasks whose volumes cannot move")
     private boolean force;
 
-    @Option(names = "--dry-run", description = "Show the services that would be interrupted, without draining")
+    @Option(
+            names = "--dry-run",
+            description = "Show the services that would be interrupted, without draining or checking images")
     private boolean dryRun;
 
     private final Control control;

@@ -135,7 +135,10 @@ public final class ServiceUpdate implements ShellCommand, DynamicFlags, Validata
         ServiceSpec spec = flags.has("--image") && draft.resolvesImage()
                 ? new DigestResolver(control.images(), session).pin(draft.build())
                 : draft.build();
-        return control.services()
+        Service updated = control.services()
                 .update(current.getId(), current.getMeta().getVersion().getIndex(), spec, Requesters.of(session));
+        pluginFlags.removalWarnings(flags, current.getSpec()).forEach(line -> session.err()
+                .println("warning: " + line));
+        return updated;
     }
 }

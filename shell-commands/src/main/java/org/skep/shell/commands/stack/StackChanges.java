@@ -93,10 +93,17 @@ public final class StackChanges {
     public static void printWarnings(List<StackChange> changes, Session session) {
         changes.stream()
                 .flatMap(change -> Stream.concat(
-                        Stream.of(change.getWarning(), jobWarning(change)),
+                        Stream.of(change.getWarning(), jobWarning(change), modeWarning(change)),
                         BindMounts.warnings(change.getBefore(), change.getAfter())))
                 .filter(warning -> !warning.isEmpty())
                 .forEach(warning -> session.err().println("WARNING! " + warning));
+    }
+
+    private static String modeWarning(StackChange change) {
+        return change.getAction() == Action.UPDATE
+                        && change.getBefore().getModeCase() != change.getAfter().getModeCase()
+                ? "the new mode replaces service " + change.getName() + ", which loses its revision history"
+                : "";
     }
 
     private static String jobWarning(StackChange change) {

@@ -86,7 +86,9 @@ public final class VolumeRm implements ShellCommand {
                 .removeEach(
                         selected,
                         reference -> remover.remove(
-                                force ? VolumeRemover.allCopies(reference).setLeftovers(true) : confirmed(reference, listed)));
+                                force
+                                        ? VolumeRemover.allCopies(reference).setLeftovers(true)
+                                        : confirmed(reference, listed)));
     }
 
     private static RemoveVolumeRequest.Builder confirmed(String reference, List<Volume> listed) {

@@ -56,6 +56,14 @@ class PluginFlagsTest {
                 before, "--schedule-suspend=false", "--autoscale", "", "--route-rm", "a", "--route-add", "c");
 
         assertThat(labels(after)).isEqualTo(Map.of("skep.route", "b c"));
+        assertThat(runner.session.stderr()).isEmpty();
+    }
+
+    @Test
+    void warnsIfValueToRemoveDoesNotMatch() {
+        runner.updated(withLabels(Map.of("skep.route", "a:80,tls=off")), "--route-rm", "a:80");
+
+        assertThat(runner.session.stderr()).contains("--route-rm", "the service has a:80,tls=off");
     }
 
     @Test

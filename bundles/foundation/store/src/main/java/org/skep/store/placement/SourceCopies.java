@@ -65,8 +65,8 @@ public record SourceCopies(View view, MountSearch search, Task task) {
         }
         // The user may have no access to the other service, so the message does not name it.
         return Optional.of("another service")
-                .filter(any ->
-                        paths.hasOnlyOtherWriters(source, task) || isOnlyReplica && paths.hasFormerWriter(source, task));
+                .filter(any -> paths.hasOnlyOtherWriters(source, task)
+                        || isOnlyReplica && paths.hasFormerWriter(source, task));
     }
 
     /** A removed node has no labels any more, so only a constraint that names another node excludes it. */

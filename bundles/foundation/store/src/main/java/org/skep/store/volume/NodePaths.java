@@ -1,7 +1,5 @@
 package org.skep.store.volume;
 
-import org.skep.protocol.Names;
-import org.skep.protocol.Service;
 import com.google.protobuf.Timestamp;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,9 +12,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.skep.protocol.MountedPath;
 import org.skep.protocol.MountedPath.Origin;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.Times;
 import org.skep.protocol.volume.HostPathState;

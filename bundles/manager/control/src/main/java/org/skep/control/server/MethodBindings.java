@@ -1,11 +1,11 @@
 package org.skep.control.server;
 
-import java.util.ArrayList;
-import io.grpc.stub.StreamObserver;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCallHandler;
 import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -129,7 +129,8 @@ final class RaftMember implements Consensus {
             worker.scheduleWithFixedDelay(this::refreshStatus, 0, STATUS_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (DamagedLogException e) {
             LOG.error("The Raft log is damaged", e);
-            daemon.fail(e.getMessage() + "; nothing was changed, run: skepd repair-log --state-dir "
+            daemon.fail(e.getMessage()
+                    + "; nothing was changed; deleting store.db can lose acknowledged changes, so run: skepd repair-log --state-dir "
                     + directory.toAbsolutePath().getParent());
         } catch (Exception e) {
             LOG.error("Cannot start Raft", e);

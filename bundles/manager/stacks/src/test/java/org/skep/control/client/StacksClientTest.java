@@ -1,24 +1,23 @@
 package org.skep.control.client;
 
-import org.skep.store.backup.Backup;
-import org.skep.protocol.ConfigSpec;
-import org.skep.protocol.Annotations;
-import org.skep.control.Control;
-import java.util.stream.IntStream;
-import com.google.protobuf.ByteString;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.control.testing.Users.ANN;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
+import org.skep.control.Control;
 import org.skep.control.LeaderStub;
 import org.skep.control.Stacks;
+import org.skep.protocol.Annotations;
+import org.skep.protocol.ConfigSpec;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.control.RollbackStackRequest;
 import org.skep.protocol.control.StackChangeList;
@@ -27,6 +26,7 @@ import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.stacks.StacksFixture;
+import org.skep.store.backup.Backup;
 
 /** Tests stack calls on the leader and on a follower. */
 class StacksClientTest {

@@ -85,7 +85,7 @@ final class NetworkConflictCheck {
             throw SkepException.state(
                     "NO_ENCRYPTION",
                     "no node can encrypt network " + Names.of(requested) + ": none has WireGuard",
-                    "\"node inspect --pretty NODE\" shows the missing requirements");
+                    "\"node inspect --pretty NODE\" shows the missing requirements; restart skepd after you install them");
         }
     }
 

@@ -197,8 +197,8 @@ public final class VolumeOperations implements ControlMethods {
      */
     public VolumeRemoval remove(RemoveVolumeRequest request) {
         View view = store.view();
-        Volume volume = findLeftovers(view, request)
-                .orElseGet(() -> ReferenceResolver.volume(view, request.getReference()));
+        Volume volume =
+                findLeftovers(view, request).orElseGet(() -> ReferenceResolver.volume(view, request.getReference()));
         store.requireLeader();
         VolumeLease.requireIdle(volume);
         checkUnused(view, volume);
