@@ -401,6 +401,55 @@ class MountRulesTest {
         assertThat(hostsOf(name)).containsExactly("host2");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void newServiceUsesACopyInADirectoryThatSkepHasCreatedForAnAgent(boolean deletesOriginal) {
+        String agent = "  agent: {image: agent, volumes: ['/srv/db:/b:ro'], deploy: {mode: global}}";
+        start(db("db", MOVABLE));
+        first.write("/srv/db", first.open("/srv/db").with("row"));
+        deploy(db("db", MOVABLE) + agent);
+        world.time.advance(20);
+        deploy(agent);
+        world.time.advance(20);
+        second.write("/srv/db", first.open("/srv/db"));
+        if (deletesOriginal) {
+            first.directories.remove("/srv/db");
+        }
+        run("node update --availability pause host1");
+
+        deploy(db("db", MOVABLE) + agent);
+        world.time.advance(20);
+
+        assertThat(hostsOf("db")).containsExactly("host2");
+    }
+
+    @Test
+    void newServiceFollowsAServiceThatHasMovedItsDirectory() {
+        startAndMoveToSecondHost();
+        run("node update --availability pause host2");
+
+        deploy(db("db", MOVABLE) + "  other: {image: other, " + MOVABLE + "}");
+        world.time.advance(20);
+        assertThat(hostsOf("other")).isEmpty();
+
+        run("node update --availability active host2");
+        world.time.advance(20);
+        assertThat(hostsOf("other")).containsExactly("host2");
+    }
+
+    @Test
+    void doctorReportsADirectoryThatAnotherServiceHasLeft() {
+        startAndMoveToSecondHost();
+
+        deploy(db("db", MOVABLE) + "  other: {image: other, " + MOVABLE.replace("!=x", "==host1") + "}");
+        world.time.advance(20);
+
+        assertThat(new BindMountCheck(world.manager.control.store()).run())
+                .singleElement()
+                .asString()
+                .contains("service app_other", "service app_db has left", "host1");
+    }
+
     @Test
     void replacementDoesNotTakeTheDirectoryThatAnotherServiceHasLeft() {
         startAndMoveToSecondHost();

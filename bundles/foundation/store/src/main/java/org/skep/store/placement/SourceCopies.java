@@ -58,6 +58,17 @@ public record SourceCopies(View view, MountSearch search, Task task) {
         if (!source.holdsData() || isSentAway || hasRejoined) {
             return Optional.empty();
         }
+        return findOtherWriter(source, nodeId);
+    }
+
+    /** Returns whether the node has files that the user has put there, or that are on shared storage. */
+    public boolean hasCopy(MountSource source, String nodeId) {
+        return search.state(source, nodeId) == HostPathState.PATH_PRESENT
+                && (search.isShared(source, nodeId)
+                        || findOtherWriter(source, nodeId).isEmpty());
+    }
+
+    private Optional<String> findOtherWriter(MountSource source, String nodeId) {
         NodePaths paths = paths(nodeId);
         boolean isOnlyReplica = new VolumeUse(view).isSingleSlot(task, Mount.getDefaultInstance());
         if (isOnlyReplica && paths.isWrittenBy(source, task)) {

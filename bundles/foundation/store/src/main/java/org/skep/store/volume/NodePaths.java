@@ -74,20 +74,23 @@ public record NodePaths(View view, Node node) {
         return atOrBelow(source).anyMatch(path -> path.getHadFiles() || path.getWritersCount() > 0);
     }
 
-    /** @param since when the service last came to the node */
-    public record Writer(String service, Instant since) {}
-
     /**
-     * Returns the task's service and the removed services that have written to the source, the latest first. A removed
-     * service may be the same application under another name.
+     * @param since when the service last came to the node; the epoch for a global service
+     * @param hasLeft whether the service was removed, or uses the path only on other nodes now
      */
-    public List<Writer> predecessors(MountSource source, Task task) {
+    public record Writer(String service, Instant since, boolean hasLeft) {}
+
+    /** Returns the services that have written to the directory, the latest first. */
+    public List<Writer> writers(MountSource source) {
         return find(source).stream()
                 .flatMap(path -> path.getWritersMap().entrySet().stream())
-                .map(writer -> new Writer(writer.getKey(), Times.instant(writer.getValue())))
-                .filter(writer -> writer.service().equals(serviceName(task))
-                        || writer.since().isAfter(Instant.EPOCH)
-                                && view.services().named(writer.service()).isEmpty())
+                .map(writer -> new Writer(
+                        writer.getKey(),
+                        Times.instant(writer.getValue()),
+                        view.services()
+                                .named(writer.getKey())
+                                .filter(service -> uses(service, source))
+                                .isEmpty()))
                 .sorted(Comparator.comparing(Writer::since).reversed())
                 .toList();
     }
@@ -102,13 +105,8 @@ public record NodePaths(View view, Node node) {
 
     /** Returns whether another service has written to the directory, and was removed or runs elsewhere now. */
     public boolean hasFormerWriter(MountSource source, Task task) {
-        return find(source).stream()
-                .flatMap(path -> path.getWritersMap().keySet().stream())
-                .filter(writer -> !writer.equals(serviceName(task)))
-                .anyMatch(writer -> view.services()
-                        .named(writer)
-                        .filter(service -> uses(service, source))
-                        .isEmpty());
+        return writers(source).stream()
+                .anyMatch(writer -> writer.hasLeft() && !writer.service().equals(serviceName(task)));
     }
 
     /** A global service has no records of its sources, because its tasks never change their nodes. */

@@ -1,11 +1,14 @@
 package org.skep.scheduler.volume;
 
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Node;
@@ -29,6 +32,10 @@ final class EarlierDirectories {
         Writer lastWriter() {
             return writers.get(0);
         }
+
+        Directory only(Predicate<Writer> selected) {
+            return new Directory(node, writers.stream().filter(selected).toList());
+        }
     }
 
     EarlierDirectories(SourceCopies copies, MountSource source) {
@@ -36,15 +43,24 @@ final class EarlierDirectories {
         this.source = source;
         Stream<Node> removed =
                 copies.view().cluster().stream().flatMap(cluster -> cluster.getFormerHostsList().stream());
+        List<Directory> all = Stream.concat(copies.view().nodes().all().stream(), removed)
+                .filter(any -> source.holdsData())
+                .map(node -> new Directory(node, new NodePaths(copies.view(), node).writers(source)))
+                .toList();
+        // A service that has left a directory may be the same application, or may have moved the application's data.
+        Set<String> predecessors = all.stream()
+                .flatMap(directory -> directory.writers().stream())
+                .filter(writer -> writer.hasLeft() && writer.since().isAfter(Instant.EPOCH))
+                .map(Writer::service)
+                .collect(Collectors.toSet());
         Map<String, Directory> byHost = new HashMap<>();
         // A host that has joined again replaces its former node.
-        Stream.concat(copies.view().nodes().all().stream(), removed)
-                .filter(any -> source.holdsData())
-                .map(node ->
-                        new Directory(node, new NodePaths(copies.view(), node).predecessors(source, copies.task())))
+        all.stream()
+                .map(directory -> directory.only(writer -> isOwn(writer) || predecessors.contains(writer.service())))
                 .filter(directory -> !directory.writers().isEmpty())
                 .forEach(directory -> byHost.merge(
-                        directory.node().getDescription().getHostname() + directory.lastWriter(),
+                        directory.node().getDescription().getHostname()
+                                + directory.lastWriter().since(),
                         directory,
                         (first, second) -> hasResponded(second.node()) ? second : first));
         directories = List.copyOf(byHost.values());
@@ -143,10 +159,9 @@ final class EarlierDirectories {
 
     /** Returns whether the node's files are neither older data of the service, nor the data of another service. */
     private boolean hasCopy(PlacementNode node) {
-        return hasFiles(node)
+        return copies.hasCopy(source, node.nodeId())
                 && (copies.search().isShared(source, node.nodeId())
-                        || !new NodePaths(copies.view(), node.node()).mayBeCreated(source)
-                                && directoryOn(node).isEmpty());
+                        || directoryOn(node).isEmpty());
     }
 
     private Optional<Directory> directoryOn(PlacementNode node) {

@@ -170,7 +170,7 @@ public record SourcePlacement(View view, NodeIndex index, RecentFailures failure
         return new Blocked(
                 lastNodes.size() == 1
                         ? copies.explainMissing(source, Optional.of(names), returnAdvice(lastNodes.get(0)))
-                        : "removed services have used separate directories for " + source + " on nodes " + names
+                        : "other services have used separate directories for " + source + " on nodes " + names
                                 + "; choose one of these nodes with a constraint",
                 "");
     }
