@@ -186,6 +186,7 @@ public final class LocalNode implements SwarmLifecycle {
 
     @Override
     public String forceNewCluster(Addresses requestedAddresses) throws InterruptedException {
+        splitMonitor.requireNoRunningOriginal();
         String nodeId;
         // Pause role changes first: a role change may hold the membership lock while it waits for managers that will
         // never return.

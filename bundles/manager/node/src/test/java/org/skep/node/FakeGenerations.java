@@ -6,7 +6,9 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.util.List;
 import org.skep.api.node.Endpoint;
+import org.skep.protocol.Peer;
 import org.skep.protocol.generation.GenerationStatus;
 import org.skep.protocol.generation.GenerationsGrpc;
 import org.skep.protocol.generation.SignedGeneration;
@@ -19,15 +21,23 @@ final class FakeGenerations extends Channel implements Connections {
     private final Generation generation;
     private final Status status;
 
-    FakeGenerations(Generation generation, Status status) {
+    private final List<Peer> managers;
+
+    FakeGenerations(Generation generation, Status status, Peer... managers) {
+        this.managers = List.of(managers);
         this.generation = generation;
         this.status = status;
     }
 
     static SignedGeneration unsigned(Generation generation) {
+        return unsigned(generation, List.of());
+    }
+
+    private static SignedGeneration unsigned(Generation generation, List<Peer> managers) {
         return SignedGeneration.newBuilder()
                 .setStatus(GenerationStatus.newBuilder()
                         .setGeneration(generation.text())
+                        .addAllManagers(managers)
                         .build()
                         .toByteString())
                 .build();
@@ -56,7 +66,7 @@ final class FakeGenerations extends Channel implements Connections {
                 boolean isQuery = method.equals(GenerationsGrpc.getGetGenerationMethod());
                 if (isQuery && status.isOk()) {
                     listener.onMessage(method.parseResponse(
-                            unsigned(generation).toByteString().newInput()));
+                            unsigned(generation, managers).toByteString().newInput()));
                 }
                 listener.onClose(isQuery ? status : Status.UNAVAILABLE, new Metadata());
             }

@@ -26,6 +26,7 @@ import org.skep.pki.RootSignatures;
 import org.skep.pki.UnlockKey;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Meta;
+import org.skep.protocol.Peer;
 import org.skep.protocol.RootCA;
 import org.skep.protocol.Times;
 import org.skep.protocol.generation.GenerationsGrpc;
@@ -106,6 +107,22 @@ class NodeStepDownTest extends LocalNodeFixture {
 
         Path file = awaitSteppedDown();
         assertHasState(file, Files.readString(KeptStateFiles.passphraseFile(file)));
+    }
+
+    @Test
+    void copyOfARunningManagerIsNotForced() {
+        node.connections = new FakeGenerations(
+                OWN,
+                Status.OK,
+                Peer.newBuilder()
+                        .setNodeId(FakeKeys.JOINED)
+                        .setAddr("10.0.0.9:2377")
+                        .build(),
+                Peer.newBuilder().setNodeId("other").setAddr("10.0.0.8:2377").build());
+
+        assertThatThrownBy(() -> node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN))
+                .hasMessageContaining("a copy of the running manager at 10.0.0.9:2377");
+        assertThat(components.starts).hasSize(1);
     }
 
     @Test

@@ -102,7 +102,7 @@ public final class StackChanges {
     private static String modeWarning(StackChange change) {
         return change.getAction() == Action.UPDATE
                         && change.getBefore().getModeCase() != change.getAfter().getModeCase()
-                ? "the new mode replaces service " + change.getName() + ", which loses its revision history"
+                ? "service " + change.getName() + " changes its mode, so it is replaced, and loses its revision history"
                 : "";
     }
 

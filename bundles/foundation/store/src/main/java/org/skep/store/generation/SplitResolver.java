@@ -14,8 +14,6 @@ import java.util.stream.Stream;
 import org.skep.api.node.Endpoint;
 import org.skep.api.node.KnownManagers;
 import org.skep.api.node.KnownManagers.Manager;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compares the generations of the current and former managers that this node can reach. If a generation supersedes
@@ -26,15 +24,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class SplitResolver {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SplitResolver.class);
-
     /** For this many rounds after a split, the managers of the old side are queried even if no list contains them. */
     private static final int FOLLOW_UP_ROUNDS = 120;
 
     /** The node that runs the resolver. */
     public interface Node {
-
-        String id();
 
         /** Returns the report of this node, or empty unless the node runs Raft. */
         Optional<GenerationReport> ownReport();
@@ -63,9 +57,6 @@ public final class SplitResolver {
     private List<Manager> newSide = List.of();
     private int followUpRounds;
     private Generation latestSeen = Generation.NONE;
-
-    /** Stays ignored while the clone's original restarts. */
-    private Generation lastClone = Generation.NONE;
 
     public SplitResolver(Node node, KnownManagers knownManagers) {
         this.node = node;
@@ -138,28 +129,9 @@ public final class SplitResolver {
     /** Handles a report that another node has passed on, and whose signature is valid. */
     public void accept(GenerationReport report) throws InterruptedException {
         Optional<GenerationReport> own = node.ownReport().filter(report::supersedes);
-        if (own.isEmpty() || report.generation().equals(lastClone)) {
-            return;
-        }
-        if (isClone(report, own.get())) {
-            lastClone = report.generation();
-            LOG.warn(
-                    "Ignoring the swarm at {}, which was forced on a copy of a running manager",
-                    addresses(report.managers()));
-        } else {
+        if (own.isPresent()) {
             resolve(report, addresses(own.get().managers()), /* move= */ true);
         }
-    }
-
-    /** Returns whether a manager of the forced side also runs on this side, at another address. */
-    private boolean isClone(GenerationReport forced, GenerationReport own) throws InterruptedException {
-        List<Manager> originals = own.managers().stream()
-                .filter(original -> !forced.managers().contains(original)
-                        && forced.managers().stream()
-                                .anyMatch(copy -> copy.nodeId().equals(original.nodeId())))
-                .toList();
-        return originals.stream().anyMatch(original -> original.nodeId().equals(node.id()))
-                || node.query(addresses(originals)).values().stream().anyMatch(forced::supersedes);
     }
 
     private Map<Endpoint, GenerationReport> query(Set<Endpoint> known) throws InterruptedException {

@@ -21,6 +21,7 @@ import org.osgi.framework.ServiceRegistration;
 import org.skep.api.SkepException;
 import org.skep.api.alert.ConditionSource;
 import org.skep.api.node.Endpoint;
+import org.skep.api.node.KnownManagers.Manager;
 import org.skep.api.util.Threads;
 import org.skep.node.lifecycle.ManagerServices;
 import org.skep.node.lifecycle.NodeLifecycle;
@@ -94,6 +95,30 @@ public final class SplitMonitor {
     /** Makes the next round query all managers. A new session can be a session with another side. */
     public void recheck() {
         recheckRequested.set(true);
+    }
+
+    /** A forced copy of a running manager would stop all managers of the original swarm. */
+    public void requireNoRunningOriginal() throws InterruptedException {
+        Optional<NodeRecord> self = lifecycle.state().member();
+        Set<Endpoint> addresses = new HashSet<>();
+        self.ifPresent(node -> {
+            node.managers().forEach(manager -> addresses.add(manager.address()));
+            addresses.addAll(node.previousManagers());
+            addresses.remove(node.addresses().advertise());
+        });
+        client.query(addresses, KeptState.getDefaultInstance(), addresses.size())
+                .forEach((address, report) -> {
+                    // The copy of an only manager contacts no other manager.
+                    if (report.managers().size() > 1
+                            && report.managers()
+                                    .contains(new Manager(self.orElseThrow().nodeId(), address))) {
+                        throw SkepException.state(
+                                "ORIGINAL_RUNNING",
+                                "cannot force a new cluster: this node is a copy of the running manager at " + address
+                                        + ", and would stop all managers of that swarm",
+                                "stop that manager first; to create a separate swarm, use \"swarm backup\" and \"swarm restore\"");
+                    }
+                });
     }
 
     public void close() throws InterruptedException {
@@ -208,11 +233,6 @@ public final class SplitMonitor {
     }
 
     private final class ResolverNode implements SplitResolver.Node {
-
-        @Override
-        public String id() {
-            return resolverNodeId;
-        }
 
         @Override
         public Optional<GenerationReport> ownReport() {

@@ -143,11 +143,6 @@ final class SimulatedNode implements SplitResolver.Node, KnownManagers {
     }
 
     @Override
-    public String id() {
-        return id;
-    }
-
-    @Override
     public Optional<GenerationReport> ownReport() {
         return isManager()
                 ? Optional.of(new GenerationReport(
