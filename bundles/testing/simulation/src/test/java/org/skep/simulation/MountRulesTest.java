@@ -437,6 +437,51 @@ class MountRulesTest {
         assertThat(hostsOf("other")).containsExactly("host2");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"rw", "ro"})
+    void jobFollowsTheServiceThatWritesItsDirectory(String access) {
+        String job = "  job: {image: job, command: finite, environment: [RUN=%d], volumes: ['/srv/db:/files:" + access
+                + "'], deploy: {mode: replicated-job}}";
+        first.open("/srv/db");
+        start(db("db", MOVABLE));
+        first.write("/srv/db", first.open("/srv/db").with("row"));
+        second.write("/srv/db", first.open("/srv/db"));
+
+        deploy(db("db", MOVABLE) + job.formatted(1));
+        world.time.advance(60);
+        assertThat(nodesOfJob()).containsOnly(first.nodeId);
+
+        run("node drain --wait host1");
+        run("node update --availability active host1");
+        deploy(db("db", MOVABLE) + job.formatted(2));
+        world.time.advance(60);
+        assertThat(nodesOfJob()).contains(second.nodeId);
+    }
+
+    private List<String> nodesOfJob() {
+        return world.manager.control.store().view().tasks().all().stream()
+                .filter(task -> task.getServiceAnnotations().getName().equals("app_job"))
+                .map(task -> task.getNodeId())
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void newReaderPrefersTheDirectoryOfAWriter(boolean writerIsRemoved) {
+        start(db("db", MOVABLE));
+        first.write("/srv/db", first.open("/srv/db").with("row"));
+        run("service create -d --no-resolve-image --name load --replicas 3 --constraint node.hostname==host1 load");
+        if (writerIsRemoved) {
+            run("service rm app_db");
+            world.time.advance(20);
+        }
+
+        deploy((writerIsRemoved ? "" : db("db", MOVABLE)) + "  reader: {image: reader, volumes: ['/srv/db:/b:ro']}");
+        world.time.advance(20);
+
+        assertThat(hostsOf("reader")).containsExactly("host1");
+    }
+
     @Test
     void doctorReportsADirectoryThatAnotherServiceHasLeft() {
         startAndMoveToSecondHost();

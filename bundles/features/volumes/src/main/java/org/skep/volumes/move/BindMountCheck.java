@@ -52,20 +52,14 @@ public final class BindMountCheck implements SwarmCheck {
             boolean writes =
                     writers.stream().anyMatch(writer -> writer.service().equals(Names.of(service)));
             return writers.stream()
-                    .filter(writer -> writes && writer.hasLeft() && usesPath(view, writer.service(), used.getSource()))
+                    .filter(writer -> writes && writer.hasMoved())
                     .map(writer -> Finding.warning(
                                     "service " + Names.of(service) + " writes to " + used.getSource()
                                             + ", which service " + writer.service() + " has left for another node",
-                                    "The services have separate data.",
+                                    "Unless the path is on shared storage, the services have separate data.",
                                     "If the services must share the data, select one node with constraints.")
                             .on(used.getHostname()));
         });
-    }
-
-    private static boolean usesPath(View view, String service, String path) {
-        return view.services().named(service).stream()
-                .flatMap(found -> found.getUsedSourcesList().stream())
-                .anyMatch(used -> used.getSource().equals(path));
     }
 
     private static Stream<Finding> unconstrained(Service service) {

@@ -72,7 +72,21 @@ public record MountSources(View view) {
         return uses(task)
                 .filter(used -> used.getSource().equals(source.name())
                         && used.getSlotsList().contains(task.getSlot()))
+                .filter(used -> !isJob(task) || !hasMovedAway(source, used))
                 .findFirst();
+    }
+
+    /** A job works on the data of a service, such as a database, so its record ends when that service moves. */
+    private boolean hasMovedAway(MountSource source, UsedMountSource used) {
+        return view.nodes().get(used.getNodeId()).stream()
+                .flatMap(node -> new NodePaths(view, node).writers(source).stream())
+                .anyMatch(NodePaths.Writer::hasMoved);
+    }
+
+    public boolean isJob(Task task) {
+        return service(task)
+                .filter(service -> service.getSpec().hasReplicatedJob())
+                .isPresent();
     }
 
     /** Returns whether the source is a path that the task's slot has last mounted on the node. */

@@ -19,6 +19,7 @@ import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.Times;
+import org.skep.protocol.UsedMountSource;
 import org.skep.protocol.volume.HostPathState;
 import org.skep.store.Transaction;
 import org.skep.store.View;
@@ -76,23 +77,33 @@ public record NodePaths(View view, Node node) {
 
     /**
      * @param since when the service last came to the node; the epoch for a global service
-     * @param hasLeft whether the service was removed, or uses the path only on other nodes now
+     * @param hasLeft whether the service was removed, or has stopped using the directory
+     * @param hasMoved whether the service uses the path only on other nodes now
      */
-    public record Writer(String service, Instant since, boolean hasLeft) {}
+    public record Writer(String service, Instant since, boolean hasLeft, boolean hasMoved) {}
 
     /** Returns the services that have written to the directory, the latest first. */
     public List<Writer> writers(MountSource source) {
         return find(source).stream()
                 .flatMap(path -> path.getWritersMap().entrySet().stream())
-                .map(writer -> new Writer(
-                        writer.getKey(),
-                        Times.instant(writer.getValue()),
-                        view.services()
-                                .named(writer.getKey())
-                                .filter(service -> uses(service, source))
-                                .isEmpty()))
+                .map(writer -> writer(writer.getKey(), Times.instant(writer.getValue()), source))
                 .sorted(Comparator.comparing(Writer::since).reversed())
                 .toList();
+    }
+
+    private Writer writer(String name, Instant since, MountSource source) {
+        Optional<Service> service = view.services().named(name);
+        List<String> hostnames = service.stream()
+                .flatMap(found -> found.getUsedSourcesList().stream())
+                .filter(used -> used.getSource().equals(source.name()))
+                .map(UsedMountSource::getHostname)
+                .toList();
+        // A global service has no records of its sources, because its tasks never change their nodes.
+        boolean isHere = hostnames.contains(Names.of(node))
+                || service.map(Service::getSpec)
+                        .filter(spec -> spec.hasGlobal() || spec.hasGlobalJob())
+                        .isPresent();
+        return new Writer(name, since, !isHere, !isHere && !hostnames.isEmpty());
     }
 
     /** Returns whether Skep may have created the directory, and only other services have written to it. */
@@ -107,15 +118,6 @@ public record NodePaths(View view, Node node) {
     public boolean hasFormerWriter(MountSource source, Task task) {
         return writers(source).stream()
                 .anyMatch(writer -> writer.hasLeft() && !writer.service().equals(serviceName(task)));
-    }
-
-    /** A global service has no records of its sources, because its tasks never change their nodes. */
-    private boolean uses(Service service, MountSource source) {
-        return service.getSpec().hasGlobal()
-                || service.getSpec().hasGlobalJob()
-                || service.getUsedSourcesList().stream()
-                        .anyMatch(used -> used.getSource().equals(source.name())
-                                && used.getHostname().equals(Names.of(node)));
     }
 
     /** Returns whether the task's service has written to the directory since the upgrade that records its origin. */

@@ -21,7 +21,7 @@ import org.skep.store.volume.NodePaths;
 import org.skep.store.volume.NodePaths.Writer;
 import org.skep.store.volume.VolumeUse;
 
-/** Finds the data of a service that was removed and created again, and therefore has no record of its sources. */
+/** Finds the data for a task without a record of its sources, for example after its service was created again. */
 final class EarlierDirectories {
     private final SourceCopies copies;
     private final MountSource source;
@@ -44,7 +44,6 @@ final class EarlierDirectories {
         Stream<Node> removed =
                 copies.view().cluster().stream().flatMap(cluster -> cluster.getFormerHostsList().stream());
         List<Directory> all = Stream.concat(copies.view().nodes().all().stream(), removed)
-                .filter(any -> source.holdsData())
                 .map(node -> new Directory(node, new NodePaths(copies.view(), node).writers(source)))
                 .toList();
         // A service that has left a directory may be the same application, or may have moved the application's data.
@@ -68,20 +67,31 @@ final class EarlierDirectories {
 
     /** Returns the nodes that the task prefers; empty if the task must wait for {@link #findLastNodes}. */
     List<PlacementNode> select(List<PlacementNode> nodes) {
-        if (!source.holdsData()) {
-            return nodes;
-        }
         if (!new VolumeUse(copies.view()).isSingleSlot(copies.task(), Mount.getDefaultInstance())) {
             return filter(
                             nodes,
-                            node -> hasFiles(node)
+                            node -> source.holdsData()
+                                    && hasFiles(node)
                                     && directoryOn(node).isPresent()
                                     && node.active(copies.task().getServiceId()) == 0)
                     .orElse(nodes);
         }
+        MountSources sources = new MountSources(copies.view());
         List<Node> lastNodes = findLastNodes();
+        Optional<List<PlacementNode>> besideWriter = filter(nodes, this::runsWriter)
+                .filter(any -> sources.lastUse(copies.task(), source).isEmpty());
+        if (!source.holdsData()) {
+            return besideWriter
+                    .or(() -> filter(nodes, node -> lastNodes.stream()
+                            .anyMatch(last -> last.getId().equals(node.nodeId()))))
+                    .orElse(nodes);
+        }
+        if (besideWriter.isPresent() && sources.isJob(copies.task())) {
+            return besideWriter.get();
+        }
         if (lastNodes.isEmpty()) {
             return filter(nodes, this::hasCopy)
+                    .or(() -> besideWriter)
                     .or(() -> filter(
                             nodes,
                             node -> hasFiles(node)
@@ -123,6 +133,18 @@ final class EarlierDirectories {
                 .limit(isEvident ? 1 : newestFirst.size())
                 .map(Directory::node)
                 .toList();
+    }
+
+    /** Returns whether the node runs another replicated service that writes to a local directory. */
+    private boolean runsWriter(PlacementNode node) {
+        return hasFiles(node)
+                && !copies.search().isShared(source, node.nodeId())
+                && new NodePaths(copies.view(), node.node())
+                        .writers(source).stream()
+                                .filter(writer -> !writer.hasLeft() && !isOwn(writer))
+                                .flatMap(writer -> copies.view().services().named(writer.service()).stream())
+                                .anyMatch(service ->
+                                        service.getSpec().hasReplicated() && node.active(service.getId()) > 0);
     }
 
     /** Returns whether the task's own service has last used this directory. */

@@ -10,6 +10,7 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
+import org.skep.protocol.placement.BindMounts;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.scheduler.selection.ImageAffinity;
@@ -171,7 +172,9 @@ public record SourcePlacement(View view, NodeIndex index, RecentFailures failure
                 lastNodes.size() == 1
                         ? copies.explainMissing(source, Optional.of(names), returnAdvice(lastNodes.get(0)))
                         : "other services have used separate directories for " + source + " on nodes " + names
-                                + "; choose one of these nodes with a constraint",
+                                + "; choose one of these nodes with a constraint, or, "
+                                + BindMounts.startEmptyAdvice(
+                                        copies.task().getServiceAnnotations().getName()),
                 "");
     }
 
