@@ -483,6 +483,20 @@ class MountRulesTest {
     }
 
     @Test
+    void failedDrainDoesNotStartAWaitingTaskOnTheCopyOfAnotherService() {
+        String other = "  other: {image: other, volumes: ['data:/other']}";
+        deploy(db("db", VOLUME) + other);
+        world.time.advance(50);
+        assertThat(hostsOf("other")).containsExactly("host2");
+        deploy(db("db", VOLUME + ", deploy: {placement: {constraints: [node.hostname!=host1]}}") + other);
+        world.time.advance(40);
+
+        assertFails("node drain --wait --timeout 2m host2", "cannot move");
+
+        assertThat(hostsOf("db")).isEmpty();
+    }
+
+    @Test
     void doctorReportsADirectoryThatAnotherServiceHasLeft() {
         startAndMoveToSecondHost();
 

@@ -281,7 +281,9 @@ public final class DataPlacement {
         return complete.stream()
                 .flatMap(location -> available(location, requirements).stream())
                 .findFirst()
-                .or(() -> findDrainedNode(task, first, previousNodeId, requirements))
+                .or(() -> findDrainedNode(task, first, previousNodeId, requirements)
+                        .filter(node -> complete.stream()
+                                .anyMatch(copy -> copy.getNodeId().equals(node.nodeId()))))
                 .<Decision>map(OnNode::new)
                 .orElseGet(() -> new Blocked(
                         explain(first, complete.get(0), requirements),
