@@ -497,6 +497,16 @@ class MountRulesTest {
     }
 
     @Test
+    void stoppedServiceWithItsOwnCopyBlocksTheMoveOfAnotherCopy() {
+        deploy(db("db", VOLUME) + "  other: {image: other, volumes: ['data:/other']}");
+        world.time.advance(50);
+        assertThat(hostsOf("other")).containsExactly("host2");
+        run("service scale app_db=0");
+
+        assertFails("node drain --wait --timeout 2m host2", "service app_db also mounts volume app_data");
+    }
+
+    @Test
     void doctorReportsADirectoryThatAnotherServiceHasLeft() {
         startAndMoveToSecondHost();
 

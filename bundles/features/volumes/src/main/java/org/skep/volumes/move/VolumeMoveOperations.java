@@ -106,10 +106,9 @@ public final class VolumeMoveOperations implements ControlMethods {
         for (Volume member : group) {
             VolumeMoveValidator.requireTracked(member);
             VolumeLease.requireIdle(member);
-            use.findFixedUser(member, source.getNodeId()).ifPresent(task -> {
+            use.findFixedUser(member, source.getNodeId()).ifPresent(service -> {
                 throw VolumeMoveValidator.refused(
-                        "volume " + Names.of(member) + " does not belong to one replica of service "
-                                + task.getServiceAnnotations().getName(),
+                        "volume " + Names.of(member) + " does not belong to one replica of service " + service,
                         "scale the service to 1, or remove it, first");
             });
             new VolumeMoveValidator(view).requireTasksCanRun(member, destination);

@@ -41,8 +41,8 @@ public record DrainRules(View view) {
                 .filter(any -> movesData(task, nodeId))
                 .flatMap(volume -> use.movingTogether(volume, nodeId).stream())
                 .flatMap(volume -> use.findFixedUser(volume, nodeId).stream()
-                        .map(other -> "service " + other.getServiceAnnotations().getName() + " also mounts volume "
-                                + Names.of(volume) + ", and cannot follow the data; remove that service first"))
+                        .map(other -> "service " + other + " also mounts volume " + Names.of(volume)
+                                + ", and cannot follow the data; remove that service first"))
                 .findFirst();
     }
 

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -309,15 +310,22 @@ public record VolumeUse(View view) {
                 .toList();
     }
 
-    /** Returns a task that cannot follow the volume if the volume's data leaves the node. */
-    public Optional<Task> findFixedUser(Volume volume, String nodeId) {
-        return tasks(volume).stream()
+    /** Returns the name of a service that cannot follow the volume if the volume's data leaves the node. */
+    public Optional<String> findFixedUser(Volume volume, String nodeId) {
+        Predicate<String> hasOtherCopy = id -> !id.equals(nodeId) && VolumeLocations.isCurrentOn(volume, id);
+        Stream<String> running = tasks(volume).stream()
                 .filter(task -> isActive(task) && Dependents.mayRun(task))
-                .filter(task -> !ownVolumes(task).contains(volume)
-                        || isLive(task)
-                                && !task.getNodeId().equals(nodeId)
-                                && VolumeLocations.isCurrentOn(volume, task.getNodeId()))
-                .findFirst();
+                .filter(task ->
+                        !ownVolumes(task).contains(volume) || isLive(task) && hasOtherCopy.test(task.getNodeId()))
+                .map(task -> task.getServiceAnnotations().getName());
+        // A service keeps its own copy while its task is stopped.
+        Stream<String> recorded = candidates(volume).stream()
+                .filter(service -> isMountedBy(service, volume)
+                        && service.getUsedSourcesList().stream()
+                                .anyMatch(used -> used.getSource().equals(Names.of(volume))
+                                        && hasOtherCopy.test(used.getNodeId())))
+                .map(Names::of);
+        return Stream.concat(running, recorded).findFirst();
     }
 
     /**
