@@ -17,14 +17,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.testing.Requires;
 import org.skep.itests.Distribution;
 import org.skep.itests.LongTest;
+import org.skep.itests.ManualCommands;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.HostGitServer;
 import org.skep.itests.cluster.support.SwarmFixture;
@@ -44,7 +43,6 @@ class DeployGuideIT {
     static final VirtualHosts hosts = VirtualHosts.of(2).withEngines().withContainerdStore(2);
 
     private static final String IMAGE_SCRIPT = "itests/src/test/resources/org/skep/itests/cluster/shop-images";
-    private static final Pattern COMMANDS = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
     private static final Duration SECTION_TIMEOUT = Duration.ofMinutes(5);
 
     private static final String VISITS =
@@ -142,13 +140,7 @@ class DeployGuideIT {
     }
 
     private static String commandsOf(String heading) throws IOException {
-        String guide = Files.readString(Distribution.sources().resolve("docs/guides/deploy-an-app.md"));
-        int start = guide.indexOf("\n## " + heading + "\n");
-        assertThat(start).as("the position of the section " + heading).isPositive();
-        String commands = COMMANDS.matcher(guide.substring(start, guide.indexOf("\n## ", start + 1)))
-                .results()
-                .map(block -> block.group(1))
-                .collect(Collectors.joining());
+        String commands = ManualCommands.between("docs/guides/deploy-an-app.md", "\n## " + heading + "\n", "\n## ");
         assertThat(commands).as("the commands of " + heading).isNotEmpty();
         return commands;
     }
