@@ -458,6 +458,63 @@ class MountRulesTest {
         assertThat(nodesOfJob()).contains(second.nodeId);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"host1", "host2"})
+    void firstJobRunsWhereTheServiceThatWaitsForItMustRun(String host) {
+        deploy(dbAfterJob(host, 1));
+        world.time.advance(60);
+
+        assertThat(hostsOf("db")).containsExactly(host);
+        assertThat(nodesOfJob()).containsExactly(host.equals("host1") ? first.nodeId : second.nodeId);
+    }
+
+    @Test
+    void jobWaitsWhileNoNodeMeetsTheConstraintsOfItsService() {
+        deploy(dbAfterJob("host3", 1));
+        world.time.advance(60);
+
+        assertThat(nodesOfJob()).containsExactly("");
+        assertThat(reasons()).contains("bind mount /srv/db", "service app_db", "skep.bind.relocate=empty app_job");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void jobWaitsForTheDirectoryOnTheNewNodeOfItsService(boolean jobIsNew) {
+        deploy(jobIsNew ? db("db", MOVABLE.replace("!=x", "==host1")) : dbAfterJob("host1", 1));
+        world.time.advance(60);
+        first.write("/srv/db", first.open("/srv/db").with("row"));
+        run("service scale app_db=0");
+
+        deploy(dbAfterJob("host2", 2));
+        world.time.advance(60);
+        assertThat(nodesOfJob()).contains("").doesNotContain(second.nodeId);
+
+        second.write("/srv/db", first.open("/srv/db"));
+        world.time.advance(90);
+        assertThat(nodesOfJob()).contains(second.nodeId);
+        assertThat(hostsOf("db")).containsExactly("host2");
+    }
+
+    @Test
+    void constraintOfAJobTakesPrecedenceOverThatOfItsService() {
+        deploy(dbAfterJob("host1", 1)
+                .replace(
+                        "mode: replicated-job",
+                        "mode: replicated-job, placement: {constraints: [node.hostname==host2]}"));
+        world.time.advance(60);
+
+        assertThat(nodesOfJob()).containsExactly(second.nodeId);
+    }
+
+    private static String dbAfterJob(String host, int run) {
+        return """
+                  db: {image: db, depends_on: {job: {condition: service_completed_successfully}},
+                    volumes: ['/srv/db:/files'], deploy: {replicas: 1, placement: {constraints: [node.hostname==%s]}}}
+                  job: {image: job, command: finite, environment: [RUN=%d], volumes: ['/srv/db:/job'],
+                    deploy: {mode: replicated-job}}
+                """.formatted(host, run);
+    }
+
     private List<String> nodesOfJob() {
         return world.manager.control.store().view().tasks().all().stream()
                 .filter(task -> task.getServiceAnnotations().getName().equals("app_job"))

@@ -50,7 +50,9 @@ public record SourcePlacement(View view, NodeIndex index, RecentFailures failure
                         .isEmpty()) {
             return requireSources(task, chosen.node().nodeId(), byVolumes);
         }
-        Optional<PlacementNode> previous = findPreviousNode(task, own, requirements);
+        Optional<PlacementNode> previous = findPreviousNode(task, own, requirements)
+                .filter(node -> own.stream().noneMatch(source -> ConstrainedWriters.of(view, task, source)
+                        .exclude(node.node())));
         if (previous.isPresent() && canTake(previous.get(), requirements)) {
             Decision decision = requireSources(task, previous.get().nodeId(), new OnNode(previous.get()));
             if (!(decision instanceof Blocked)) {
@@ -145,6 +147,15 @@ public record SourcePlacement(View view, NodeIndex index, RecentFailures failure
         }
         List<PlacementNode> preferred = usable;
         for (MountSource source : sources.of(task)) {
+            ConstrainedWriters writers = ConstrainedWriters.of(view, task, source);
+            List<PlacementNode> besideWriters = preferred.stream()
+                    .filter(node -> writers.mayHaveDataOn(node.node(), search))
+                    .toList();
+            if (!besideWriters.isEmpty()) {
+                preferred = besideWriters;
+            } else if (source.holdsData()) {
+                return new Blocked(writers.explainWait(task), "");
+            }
             EarlierDirectories earlier = new EarlierDirectories(copies, source);
             preferred = earlier.select(preferred);
             if (preferred.isEmpty()) {
