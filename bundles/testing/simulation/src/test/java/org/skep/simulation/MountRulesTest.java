@@ -577,6 +577,20 @@ class MountRulesTest {
     }
 
     @Test
+    void doctorReportsAReaderOfADirectoryThatItsWriterHasLeft() {
+        startAndMoveToSecondHost();
+
+        String reader = MOVABLE.replace("!=x", "==host1").replace("/files", "/files:ro");
+        deploy(db("db", MOVABLE) + "  reader: {image: reader, " + reader + "}");
+        world.time.advance(20);
+
+        assertThat(new BindMountCheck(world.manager.control.store()).run())
+                .singleElement()
+                .asString()
+                .contains("service app_reader", "service app_db has left", "host1");
+    }
+
+    @Test
     void replacementDoesNotTakeTheDirectoryThatAnotherServiceHasLeft() {
         startAndMoveToSecondHost();
         deploy(db("db", MOVABLE) + "  other: {image: other, " + MOVABLE.replace("!=x", "==host2") + "}");

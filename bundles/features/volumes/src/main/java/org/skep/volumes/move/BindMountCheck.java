@@ -49,16 +49,12 @@ public final class BindMountCheck implements SwarmCheck {
                     .get(used.getNodeId())
                     .map(node -> new NodePaths(view, node).writers(new MountSource(used.getSource(), false, true)))
                     .orElse(List.of());
-            boolean writes =
-                    writers.stream().anyMatch(writer -> writer.service().equals(Names.of(service)));
-            return writers.stream()
-                    .filter(writer -> writes && writer.hasMoved())
-                    .map(writer -> Finding.warning(
-                                    "service " + Names.of(service) + " writes to " + used.getSource()
-                                            + ", which service " + writer.service() + " has left for another node",
-                                    "Unless the path is on shared storage, the services have separate data.",
-                                    "If the services must share the data, select one node with constraints.")
-                            .on(used.getHostname()));
+            return writers.stream().filter(Writer::hasMoved).map(writer -> Finding.warning(
+                            "service " + Names.of(service) + " uses " + used.getSource() + ", which service "
+                                    + writer.service() + " has left for another node",
+                            "Unless the path is on shared storage, the services have separate data.",
+                            "If the services must share the data, select one node with constraints.")
+                    .on(used.getHostname()));
         });
     }
 
