@@ -474,7 +474,7 @@ class MountRulesTest {
         world.time.advance(60);
 
         assertThat(nodesOfJob()).containsExactly("");
-        assertThat(reasons()).contains("bind mount /srv/db", "service app_db", "skep.bind.relocate=empty app_job");
+        assertThat(reasons()).contains("bind mount /srv/db of service app_db", "no available node meets");
     }
 
     @ParameterizedTest
@@ -496,11 +496,69 @@ class MountRulesTest {
     }
 
     @Test
+    void jobReturnsWithItsServiceToAnEarlierNode() {
+        runJobAndStopServiceOnFirstHost();
+        second.write("/srv/db", first.open("/srv/db"));
+        deploy(dbAfterJob("host2", 2));
+        world.time.advance(90);
+        run("service scale app_db=0");
+        first.write("/srv/db", second.open("/srv/db"));
+
+        deploy(dbAfterJob("host1", 3));
+        world.time.advance(90);
+
+        assertThat(hostsOf("db")).containsExactly("host1");
+    }
+
+    @Test
+    void labelOfTheServiceLetsItsJobStartEmptyOnTheNewNode() {
+        runJobAndStopServiceOnFirstHost();
+        deploy(dbAfterJob("host2", 2));
+        world.time.advance(60);
+        assertThat(reasons()).contains("--label-add skep.bind.relocate=empty app_db");
+
+        run("service update -d --label-add skep.bind.relocate=empty app_db");
+        world.time.advance(90);
+
+        assertThat(nodesOfJob()).contains(second.nodeId);
+        assertThat(hostsOf("db")).containsExactly("host2");
+    }
+
+    @Test
+    void labelOfTheJobDoesNotLetItRunOnTheDirectoryThatItsServiceLeaves() {
+        runJobAndStopServiceOnFirstHost();
+
+        deploy(dbAfterJob("host2", 2).replace("replicated-job", "replicated-job, labels: [skep.bind.relocate=empty]"));
+        world.time.advance(90);
+
+        assertThat(nodesOfJob()).contains("");
+    }
+
+    private void runJobAndStopServiceOnFirstHost() {
+        deploy(dbAfterJob("host1", 1));
+        world.time.advance(60);
+        first.write("/srv/db", first.open("/srv/db").with("row"));
+        run("service scale app_db=0");
+    }
+
+    @Test
     void constraintOfAJobTakesPrecedenceOverThatOfItsService() {
         deploy(dbAfterJob("host1", 1)
                 .replace(
                         "mode: replicated-job",
                         "mode: replicated-job, placement: {constraints: [node.hostname==host2]}"));
+        world.time.advance(60);
+
+        assertThat(nodesOfJob()).containsExactly(second.nodeId);
+    }
+
+    @Test
+    void jobMaySelectANodeOnWhichItsServiceHasNoData() {
+        start(db("db", MOVABLE));
+        first.write("/srv/db", first.open("/srv/db").with("row"));
+
+        deploy(db("db", MOVABLE) + "  job: {image: job, command: finite, volumes: ['/srv/db:/job'],"
+                + " deploy: {mode: replicated-job, placement: {constraints: [node.hostname==host2]}}}");
         world.time.advance(60);
 
         assertThat(nodesOfJob()).containsExactly(second.nodeId);

@@ -25,7 +25,7 @@ public record SourceCopies(View view, MountSearch search, Task task) {
         return missing(nodeId).findFirst();
     }
 
-    Stream<MountSource> missing(String nodeId) {
+    public Stream<MountSource> missing(String nodeId) {
         MountSources sources = new MountSources(view);
         return sources.required(task).stream()
                 .filter(source -> !sources.isLastUsedOn(task, source, nodeId) && !isUsable(source, nodeId));

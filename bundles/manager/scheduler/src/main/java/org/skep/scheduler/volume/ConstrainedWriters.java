@@ -1,19 +1,24 @@
 package org.skep.scheduler.volume;
 
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
+import org.skep.protocol.UsedMountSource;
 import org.skep.protocol.placement.BindMounts;
 import org.skep.protocol.placement.Constraint;
-import org.skep.protocol.volume.HostPathState;
 import org.skep.store.Dependents;
 import org.skep.store.View;
 import org.skep.store.placement.MountSearch;
+import org.skep.store.placement.PlacementNode;
+import org.skep.store.placement.SourceCopies;
 import org.skep.store.volume.MountSource;
 import org.skep.store.volume.MountSources;
 import org.skep.store.volume.VolumeUse;
@@ -28,13 +33,12 @@ record ConstrainedWriters(View view, MountSource source, List<Service> services)
     static ConstrainedWriters of(View view, Task task, MountSource source) {
         MountSources sources = new MountSources(view);
         boolean follows = (sources.isJob(task) || !source.holdsData())
-                && !sources.mayStartEmpty(task)
                 && new VolumeUse(view).isSingleSlot(task, Mount.getDefaultInstance());
         List<Service> services = Names.stackOf(task.getServiceAnnotations()).filter(any -> follows).stream()
                 .flatMap(new Dependents(view)::ofStack)
                 .filter(service -> service.getSpec().hasReplicated()
                         && isConstrainedWriter(service.getSpec().getTask(), source)
-                        && !excludeEachOther(view, service.getSpec().getTask(), task.getSpec()))
+                        && !selectsOtherNodes(view, task, service, source))
                 .toList();
         return new ConstrainedWriters(view, source, services);
     }
@@ -44,30 +48,59 @@ record ConstrainedWriters(View view, MountSource source, List<Service> services)
         return !services.isEmpty() && services.stream().noneMatch(service -> mayRun(service, node));
     }
 
-    /** A task must not fill an empty directory for a service that is waiting for a copy of its data. */
-    boolean mayHaveDataOn(Node node, MountSearch search) {
-        boolean hasFiles = search.state(source, node.getId()) == HostPathState.PATH_PRESENT;
-        return services.isEmpty()
-                || search.isShared(source, node.getId())
-                || services.stream().anyMatch(service -> mayRun(service, node) && (hasFiles || !mustMove(service)));
+    /** Returns whether a service has used the path. The records of that service then replace those of a job. */
+    boolean haveData() {
+        return services.stream()
+                .flatMap(service -> records(service, source))
+                .findAny()
+                .isPresent();
     }
 
-    String explainWait(Task task) {
-        String job = task.getServiceAnnotations().getName();
-        return "service " + services.stream().map(Names::of).sorted().collect(Collectors.joining(", "))
-                + " also writes to " + source + ", and no node that meets its constraints can run the job on that data;"
-                + " copy the directory, select a node with a constraint of " + job + ", or, "
-                + BindMounts.startEmptyAdvice(job);
+    /** Returns the nodes that have the data of a service; otherwise the nodes on which a service may start. */
+    List<PlacementNode> select(List<PlacementNode> nodes, MountSearch search) {
+        List<PlacementNode> permitted = nodes.stream()
+                .filter(node -> services.isEmpty()
+                        || search.isShared(source, node.nodeId())
+                        || services.stream()
+                                .anyMatch(service -> mayRun(service, node.node())
+                                        && findMissing(copiesOf(service, search), node)
+                                                .isEmpty()))
+                .toList();
+        List<PlacementNode> used = permitted.stream()
+                .filter(node -> services.stream().anyMatch(service -> hasUsed(service, source, node.node())))
+                .toList();
+        return used.isEmpty() ? permitted : used;
     }
 
-    private boolean mustMove(Service service) {
-        return !BindMounts.mayStartEmpty(service.getSpec())
-                && service.getUsedSourcesList().stream()
-                        .filter(used -> used.getSource().equals(source.name()))
-                        .anyMatch(used -> view.nodes()
-                                .get(used.getNodeId())
-                                .filter(node -> mayRun(service, node))
-                                .isEmpty());
+    /** Explains why {@link #select} has returned none of the nodes. */
+    String explainWait(List<PlacementNode> nodes, MountSearch search) {
+        Service service = Collections.min(services, Comparator.comparing(Names::of));
+        SourceCopies copies = copiesOf(service, search);
+        return "the job works on " + source + " of service " + Names.of(service) + ": "
+                + nodes.stream()
+                        .filter(node -> mayRun(service, node.node()))
+                        .flatMap(node -> findMissing(copies, node).stream())
+                        .findFirst()
+                        .map(missing -> copies.explainMissing(missing, ""))
+                        .orElse("no available node meets the constraints of that service, and can run the job");
+    }
+
+    /** A job may create a directory for a new service, but not for a service that is waiting for its data. */
+    private Optional<MountSource> findMissing(SourceCopies copies, PlacementNode node) {
+        return copies.missing(node.nodeId())
+                .filter(missing -> missing.name().equals(source.name())
+                        && new MountSources(view).isProtected(copies.task(), missing))
+                .findFirst();
+    }
+
+    private SourceCopies copiesOf(Service service, MountSearch search) {
+        Task first = Task.newBuilder()
+                .setServiceId(service.getId())
+                .setServiceAnnotations(service.getSpec().getAnnotations())
+                .setSpec(service.getSpec().getTask())
+                .setSlot(1)
+                .build();
+        return new SourceCopies(view, search, first);
     }
 
     private static boolean isConstrainedWriter(TaskSpec spec, MountSource source) {
@@ -79,10 +112,22 @@ record ConstrainedWriters(View view, MountSource source, List<Service> services)
     }
 
     /** A writer without any node may still get a node that the task can use. */
-    private static boolean excludeEachOther(View view, TaskSpec writer, TaskSpec task) {
-        List<Node> nodes =
-                view.nodes().all().stream().filter(node -> meets(writer, node)).toList();
-        return !nodes.isEmpty() && nodes.stream().noneMatch(node -> meets(task, node));
+    private static boolean selectsOtherNodes(View view, Task task, Service writer, MountSource source) {
+        List<Node> permitted =
+                view.nodes().all().stream().filter(node -> mayRun(writer, node)).toList();
+        List<Node> used =
+                permitted.stream().filter(node -> hasUsed(writer, source, node)).toList();
+        List<Node> nodes = used.isEmpty() ? permitted : used;
+        return !nodes.isEmpty() && nodes.stream().noneMatch(node -> meets(task.getSpec(), node));
+    }
+
+    private static boolean hasUsed(Service service, MountSource source, Node node) {
+        return records(service, source).anyMatch(used -> used.getNodeId().equals(node.getId()));
+    }
+
+    private static Stream<UsedMountSource> records(Service service, MountSource source) {
+        return service.getUsedSourcesList().stream()
+                .filter(used -> used.getSource().equals(source.name()));
     }
 
     private static boolean mayRun(Service service, Node node) {

@@ -133,8 +133,12 @@ public record SourcePlacement(View view, NodeIndex index, RecentFailures failure
         SourceCopies copies = new SourceCopies(view, search, task);
         List<PlacementNode> suitable =
                 index.all().stream().filter(node -> canTake(node, requirements)).toList();
+        List<MountSource> ofWriters = sources.of(task).stream()
+                .filter(source -> source.holdsData()
+                        && ConstrainedWriters.of(view, task, source).haveData())
+                .toList();
         List<PlacementNode> usable = suitable.stream()
-                .filter(node -> copies.findMissing(node.nodeId()).isEmpty())
+                .filter(node -> copies.missing(node.nodeId()).allMatch(ofWriters::contains))
                 .toList();
         if (usable.isEmpty()) {
             // Without such a source, the node reports the error, as in swarm mode.
@@ -148,16 +152,14 @@ public record SourcePlacement(View view, NodeIndex index, RecentFailures failure
         List<PlacementNode> preferred = usable;
         for (MountSource source : sources.of(task)) {
             ConstrainedWriters writers = ConstrainedWriters.of(view, task, source);
-            List<PlacementNode> besideWriters = preferred.stream()
-                    .filter(node -> writers.mayHaveDataOn(node.node(), search))
-                    .toList();
+            List<PlacementNode> besideWriters = writers.select(preferred, search);
             if (!besideWriters.isEmpty()) {
                 preferred = besideWriters;
             } else if (source.holdsData()) {
-                return new Blocked(writers.explainWait(task), "");
+                return new Blocked(writers.explainWait(preferred, search), "");
             }
             EarlierDirectories earlier = new EarlierDirectories(copies, source);
-            preferred = earlier.select(preferred);
+            preferred = ofWriters.contains(source) ? preferred : earlier.select(preferred);
             if (preferred.isEmpty()) {
                 return waitFor(earlier.findLastNodes(), copies, source);
             }
