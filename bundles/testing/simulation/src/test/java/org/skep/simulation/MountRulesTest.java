@@ -534,6 +534,26 @@ class MountRulesTest {
         assertThat(nodesOfJob()).contains("");
     }
 
+    @Test
+    void advisedCopyCompletesAnUpdateThatHasPausedForTheDirectory() {
+        deploy(dbAfterJob("host1", 1));
+        world.time.advance(60);
+        first.write("/srv/db", first.open("/srv/db").with("row"));
+        deploy(dbAfterJob("host2", 2));
+        world.time.advance(90);
+        assertThat(hostsOf("db")).containsExactly("host1");
+
+        run("service scale -d app_db=0");
+        world.time.advance(20);
+        second.write("/srv/db", first.open("/srv/db"));
+        world.time.advance(20);
+        run("service scale -d app_db=1");
+        world.time.advance(60);
+
+        assertThat(nodesOfJob()).contains(second.nodeId);
+        assertThat(hostsOf("db")).containsExactly("host2");
+    }
+
     private void runJobAndStopServiceOnFirstHost() {
         deploy(dbAfterJob("host1", 1));
         world.time.advance(60);

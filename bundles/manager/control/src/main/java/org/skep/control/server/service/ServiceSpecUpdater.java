@@ -69,6 +69,22 @@ public final class ServiceSpecUpdater {
                 && !service.hasRetainedSpec();
     }
 
+    /**
+     * Whether a service is scaled to 0 after its tasks could not move to the nodes of new constraints. The user then copies
+     * the data, so the old revision must not start again on the old node.
+     */
+    static boolean stopsForMove(Service service, ServiceSpec next) {
+        return next.getReplicated().getReplicas() == 0
+                && service.getUpdateStatus().getImage().getMissing()
+                && !next.getTask()
+                        .getPlacement()
+                        .getConstraintsList()
+                        .equals(service.getPreviousSpec()
+                                .getTask()
+                                .getPlacement()
+                                .getConstraintsList());
+    }
+
     static boolean onlyScales(ServiceSpec before, ServiceSpec after) {
         ServiceSpec.Builder scaled = before.toBuilder();
         scaled.getReplicatedBuilder().setReplicas(after.getReplicated().getReplicas());

@@ -100,7 +100,8 @@ public record ServiceWriter(
         boolean same = spec.equals(service.getSpec());
         boolean staysPaused = independent
                 && ServiceSpecUpdater.isRejected(service)
-                && ServiceSpecUpdater.onlyScales(service.getSpec(), spec);
+                && ServiceSpecUpdater.onlyScales(service.getSpec(), spec)
+                && !ServiceSpecUpdater.stopsForMove(service, spec);
         if (staysPaused || ServiceSpecUpdater.keepsUpdateRunning(service, spec)) {
             RollbackTarget.amend(changed.setSpec(spec), service.getSpec(), independent);
             ManagedScaling.recordChange(changed, service, spec);
