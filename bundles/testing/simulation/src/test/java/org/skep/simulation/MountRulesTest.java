@@ -546,12 +546,42 @@ class MountRulesTest {
         run("service scale -d app_db=0");
         world.time.advance(20);
         second.write("/srv/db", first.open("/srv/db"));
-        world.time.advance(20);
+        world.time.advance(40);
         run("service scale -d app_db=1");
         world.time.advance(60);
 
         assertThat(nodesOfJob()).contains(second.nodeId);
         assertThat(hostsOf("db")).containsExactly("host2");
+    }
+
+    @Test
+    void rollbackAfterAStopForAMoveRestoresTheOldRevision() {
+        pauseUpdateAndScaleDownAndUp(MOVABLE.replace("!=x", "==host2"));
+        assertThat(hostsOf("db")).isEmpty();
+
+        run("service rollback -d app_db");
+        world.time.advance(60);
+
+        assertThat(hostsOf("db")).containsExactly("host1");
+    }
+
+    @Test
+    void stopDoesNotResumeAnUpdateThatLeavesNoDirectory() {
+        pauseUpdateAndScaleDownAndUp(MOVABLE.replace("!=x", "!=y")
+                .replace("deploy: {", "deploy: {resources: {reservations: {cpus: '9'}}, "));
+
+        assertThat(hostsOf("db")).containsExactly("host1");
+    }
+
+    private void pauseUpdateAndScaleDownAndUp(String keys) {
+        start(db("db", MOVABLE));
+        first.write("/srv/db", first.open("/srv/db").with("row"));
+        deploy(db("db", keys));
+        world.time.advance(90);
+        run("service scale -d app_db=0");
+        world.time.advance(20);
+        run("service scale -d app_db=1");
+        world.time.advance(60);
     }
 
     private void runJobAndStopServiceOnFirstHost() {

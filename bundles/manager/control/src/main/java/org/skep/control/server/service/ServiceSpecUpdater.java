@@ -9,6 +9,7 @@ import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.store.JobVersions;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
+import org.skep.store.volume.MountRecords;
 import org.skep.store.volume.VolumeUse;
 
 /**
@@ -70,19 +71,16 @@ public final class ServiceSpecUpdater {
     }
 
     /**
-     * Whether a service is scaled to 0 after its tasks could not move to the nodes of new constraints. The user then copies
-     * the data, so the old revision must not start again on the old node.
+     * Whether a service has no replicas, and its paused update leaves a directory. The user then copies the directory, so
+     * the old revision must not start again on the old node.
      */
-    static boolean stopsForMove(Service service, ServiceSpec next) {
-        return next.getReplicated().getReplicas() == 0
+    static boolean isStoppedForMove(View view, Service service) {
+        return service.getSpec().getReplicated().getReplicas() == 0
                 && service.getUpdateStatus().getImage().getMissing()
-                && !next.getTask()
-                        .getPlacement()
-                        .getConstraintsList()
-                        .equals(service.getPreviousSpec()
-                                .getTask()
-                                .getPlacement()
-                                .getConstraintsList());
+                && new MountRecords(view)
+                        .leavingWarnings(service.getPreviousSpec(), service)
+                        .findAny()
+                        .isPresent();
     }
 
     static boolean onlyScales(ServiceSpec before, ServiceSpec after) {

@@ -101,7 +101,7 @@ public record ServiceWriter(
         boolean staysPaused = independent
                 && ServiceSpecUpdater.isRejected(service)
                 && ServiceSpecUpdater.onlyScales(service.getSpec(), spec)
-                && !ServiceSpecUpdater.stopsForMove(service, spec);
+                && !ServiceSpecUpdater.isStoppedForMove(tx, service);
         if (staysPaused || ServiceSpecUpdater.keepsUpdateRunning(service, spec)) {
             RollbackTarget.amend(changed.setSpec(spec), service.getSpec(), independent);
             ManagedScaling.recordChange(changed, service, spec);
