@@ -547,6 +547,8 @@ class MountRulesTest {
         world.time.advance(20);
         second.write("/srv/db", first.open("/srv/db"));
         world.time.advance(40);
+        assertThat(nodesOfJob()).as("the job during the copy").doesNotContain(second.nodeId);
+        assertThat(reasons()).contains("scale that service up when the copy is complete");
         run("service scale -d app_db=1");
         world.time.advance(60);
 

@@ -127,7 +127,7 @@ public record SourceCopies(View view, MountSearch search, Task task) {
         String remedies = !source.isPath()
                 ? "create the volume in the engine of a suitable node, and check its driver; to start without the"
                         + " data, run \"volume update " + source.name() + " --relocate empty\""
-                : (source.holdsData() ? "scale the service to 0 while you " : "") + "copy the path to a suitable node"
+                : copyAdvice(source)
                         + (source.autoCreated()
                                 ? "; "
                                         + BindMounts.startEmptyAdvice(
@@ -141,6 +141,14 @@ public record SourceCopies(View view, MountSearch search, Task task) {
                 .findFirst()
                 .orElse("");
         return problem + note + "; " + firstRemedy + remedies;
+    }
+
+    /** A waiting task starts as soon as the directory has a file, and a job cannot be scaled to 0. */
+    private String copyAdvice(MountSource source) {
+        if (new MountSources(view).isJob(task)) {
+            return "copy the path to a suitable node under a temporary name, and rename the complete copy";
+        }
+        return (source.holdsData() ? "scale the service to 0 while you " : "") + "copy the path to a suitable node";
     }
 
     /** Explains why a directory that exists, or may exist, does not count. */

@@ -63,6 +63,7 @@ record ConstrainedWriters(View view, MountSource source, List<Service> services)
                         || search.isShared(source, node.nodeId())
                         || services.stream()
                                 .anyMatch(service -> mayRun(service, node.node())
+                                        && !mayBeCopying(service, node)
                                         && findMissing(copiesOf(service, search), node)
                                                 .isEmpty()))
                 .toList();
@@ -76,13 +77,23 @@ record ConstrainedWriters(View view, MountSource source, List<Service> services)
     String explainWait(List<PlacementNode> nodes, MountSearch search) {
         Service service = Collections.min(services, Comparator.comparing(Names::of));
         SourceCopies copies = copiesOf(service, search);
-        return "the job works on " + source + " of service " + Names.of(service) + ": "
-                + nodes.stream()
-                        .filter(node -> mayRun(service, node.node()))
+        List<PlacementNode> permitted =
+                nodes.stream().filter(node -> mayRun(service, node.node())).toList();
+        String reason = permitted.stream().anyMatch(node -> mayBeCopying(service, node))
+                ? "copy the path to a suitable node, and scale that service up when the copy is complete"
+                : permitted.stream()
                         .flatMap(node -> findMissing(copies, node).stream())
                         .findFirst()
                         .map(missing -> copies.explainMissing(missing, ""))
                         .orElse("no available node meets the constraints of that service, and can run the job");
+        return "the job works on " + source + " of service " + Names.of(service) + ": " + reason;
+    }
+
+    /** Users copy a directory while its service has no replicas, and a job must not write to a partial copy. */
+    private boolean mayBeCopying(Service service, PlacementNode node) {
+        return service.getSpec().getReplicated().getReplicas() == 0
+                && records(service, source).findAny().isPresent()
+                && !hasUsed(service, source, node.node());
     }
 
     /** A job may create a directory for a new service, but not for a service that is waiting for its data. */
