@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.control.server.volume.UnusedDataCheck;
 import org.skep.protocol.Node;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.simulation.host.Host;
 import org.skep.simulation.manager.Clients;
@@ -573,6 +574,22 @@ class MountRulesTest {
                 .replace("deploy: {", "deploy: {resources: {reservations: {cpus: '9'}}, "));
 
         assertThat(hostsOf("db")).containsExactly("host1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void scalingToZeroReturnsWhenTheWriterHasStopped(boolean updateIsPaused) {
+        first.stopSeconds = 25;
+        start(db("db", MOVABLE + ", stop_grace_period: 30s"));
+        first.write("/srv/db", first.open("/srv/db").with("row"));
+        if (updateIsPaused) {
+            deploy(db("db", MOVABLE.replace("!=x", "==host2")));
+            world.time.advance(90);
+        }
+
+        run("service scale app_db=0");
+
+        assertThat(world.view().tasks().all()).noneMatch(ConstraintRejection::isOnNode);
     }
 
     private void pauseUpdateAndScaleDownAndUp(String keys) {
