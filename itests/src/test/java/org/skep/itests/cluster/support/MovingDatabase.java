@@ -95,7 +95,7 @@ public final class MovingDatabase implements AutoCloseable {
         swarm.skep(
                 "service create -q --name db --constraint node.role==worker --stop-grace-period 30s --restart-delay 1s"
                         + " --publish mode=host,published=5432,target=5432 --mount src=" + VOLUME + ",dst=/data"
-                        + " --mount type=bind,src=" + control + ",dst=/control" + libraries
+                        + " --mount type=bind,src=" + control + ",dst=/control,readonly" + libraries
                         + " --update-monitor 100ms busybox sh /control/server");
         eventually(
                 "the table exists",
