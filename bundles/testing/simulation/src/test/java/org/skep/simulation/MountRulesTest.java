@@ -592,6 +592,20 @@ class MountRulesTest {
         assertThat(world.view().tasks().all()).noneMatch(ConstraintRejection::isOnNode);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"service wait app_db", "stack deploy --resolve-image never -c - app"})
+    void otherWaitsAtZeroReplicasEndWhenTheWriterHasStopped(String command) {
+        first.stopSeconds = 25;
+        String db = db("db", BIND + ", stop_grace_period: 30s, deploy: {replicas: %d}");
+        start(db.formatted(1));
+        deploy(db.formatted(0));
+
+        assertThat(world.run(Clients.ADMIN, command, file(db.formatted(0))).succeeded())
+                .isTrue();
+
+        assertThat(world.view().tasks().all()).noneMatch(ConstraintRejection::isOnNode);
+    }
+
     private void pauseUpdateAndScaleDownAndUp(String keys) {
         start(db("db", MOVABLE));
         first.write("/srv/db", first.open("/srv/db").with("row"));

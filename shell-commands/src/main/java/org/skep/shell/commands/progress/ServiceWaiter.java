@@ -51,6 +51,7 @@ public final class ServiceWaiter {
      */
     public void awaitConverged(Service service, Session session) throws InterruptedException {
         await(service, "converged", Goal.CONVERGED, session);
+        new StoppingTasks(control, clock, session).await(service, deadline);
     }
 
     /**

@@ -54,6 +54,10 @@ public record StackConvergence(
                 new FailureReport(control, session).print(status);
                 throw notConverged(stack, status);
             }
+            for (ServiceStatus service : status.services()) {
+                new StoppingTasks(control, clock, session)
+                        .await(service.serviceState().service(), options.deadline());
+            }
             new FailureReport(control, session).warnAboutOldTasks(status);
             if (status.services().stream()
                     .anyMatch(service -> service.serviceState().awaitsPromotion())) {
