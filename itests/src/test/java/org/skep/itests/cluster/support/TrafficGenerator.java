@@ -29,7 +29,7 @@ public final class TrafficGenerator {
     private static final String TOOL_MOUNTS =
             List.of("/usr:/usr", "/lib:/lib", "/lib64:/lib64", SCRIPTS + ":" + SCRIPTS).stream()
                     .map(mount -> mount.split(":"))
-                    .map(mount -> " --mount type=bind,source=" + mount[0] + ",target=" + mount[1])
+                    .map(mount -> " --mount type=bind,source=" + mount[0] + ",target=" + mount[1] + ",readonly")
                     .collect(Collectors.joining());
 
     /**
