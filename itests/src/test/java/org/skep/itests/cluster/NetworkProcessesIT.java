@@ -31,7 +31,7 @@ class NetworkProcessesIT {
     @Test
     void everyHostRoutesToContainerAndProcessTasks() {
         swarm.skep("service create --detach --name web --update-monitor 100ms --replicas 4 --publish 8080:80"
-                + TrafficGenerator.HEALTH_CHECK + TrafficGenerator.SERVER_TASK);
+                + TrafficGenerator.HEALTH_CHECK + TrafficGenerator.PROCESS_SERVER_TASK);
         swarm.awaitRunning("web", 4);
         for (VirtualHost host : hosts.all()) {
             TrafficGenerator.awaitResponses(hosts::externalCommand, "tcp", List.of(host.address() + ":8080"), 4);

@@ -42,7 +42,7 @@ public final class UpgradeSoak {
 
     private boolean run() {
         swarm.skep("service create --detach --name web --mode global --publish mode=host,published=8080,target=80"
-                + TrafficGenerator.SERVER_TASK);
+                + TrafficGenerator.PROCESS_SERVER_TASK);
         Set<String> before = swarm.awaitRunning("web", 5);
         List<String> targets =
                 hosts.all().stream().map(host -> host.address() + ":8080").toList();

@@ -39,6 +39,9 @@ public final class TrafficGenerator {
     public static final String SERVER_TASK =
             " --env NAME={{.Task.Name}}" + TOOL_MOUNTS + " busybox perl " + SCRIPTS + "/server";
 
+    /** Like {@link #SERVER_TASK}, for the process runtime, which rejects read-only mounts. */
+    public static final String PROCESS_SERVER_TASK = SERVER_TASK.replace(",readonly", "");
+
     /** Routes traffic to a task only when it listens. A container that has just started may refuse connections. */
     public static final String HEALTH_CHECK =
             " --health-cmd 'test -e ready' --health-interval 500ms --health-retries 20";
