@@ -29,7 +29,7 @@ import org.skep.store.volume.VolumeUse;
  */
 record ConstrainedWriters(View view, MountSource source, List<Service> services) {
 
-    /** Finds no services for a task that has data of its own, or whose constraints select other nodes. */
+    /** Finds no services unless the task is a single job or reader, and its constraints permit their nodes. */
     static ConstrainedWriters of(View view, Task task, MountSource source) {
         MountSources sources = new MountSources(view);
         boolean follows = (sources.isJob(task) || !source.holdsData())
