@@ -63,8 +63,13 @@ final class Haproxy {
         updater = new ProxyUpdater(files);
     }
 
-    /** Starts, updates or replaces the process. */
+    /** Starts, updates or replaces the process, and clears the plan's changes. All calls must pass the same plan. */
     void apply(ProxyPlan plan) throws IOException, InterruptedException {
+        updateOrLaunch(plan);
+        plan.clearChanges();
+    }
+
+    private void updateOrLaunch(ProxyPlan plan) throws IOException, InterruptedException {
         files.create();
         HaproxyConfig config = new HaproxyConfig(files, plan.options());
         String name = plan.options().httpPort() + "-" + plan.options().httpsPort() + "-" + config.digest() + "-";
@@ -175,7 +180,7 @@ final class Haproxy {
         LOG.info(
                 "{} HAProxy for {} routes",
                 previous.isPresent() ? "Reloaded" : "Started",
-                plan.routes().size());
+                plan.routes().entries().size());
     }
 
     /** The old process applies its rules to new connections until it has handled the signal of the new process. */

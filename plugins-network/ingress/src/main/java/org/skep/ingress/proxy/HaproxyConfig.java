@@ -6,9 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.certificate.InternalAuthority;
@@ -51,7 +53,7 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
     void write(ProxyPlan plan, Path socket) throws IOException {
         Map<String, String> backends = new HashMap<>();
         StringBuilder text = new StringBuilder(fixedSections(socket.toString()));
-        List<String> pools = List.copyOf(plan.pools().keySet());
+        List<String> pools = List.copyOf(plan.pools().entries().keySet());
         for (int i = 0; i < Math.max(MIN_BACKENDS, 2 * pools.size()); i++) {
             text.append("backend " + BACKEND_PREFIX + i + "\n" + OptionRules.BACKEND);
             if (i < pools.size()) {
@@ -59,7 +61,7 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
                 if (options.limitedPools().contains(pools.get(i))) {
                     text.append(OptionRules.LIMITED_BACKEND);
                 }
-                for (Server server : plan.pools().get(pools.get(i))) {
+                for (Server server : plan.pools().entries().get(pools.get(i))) {
                     text.append("    server " + server.name() + " " + server.arguments() + "\n");
                 }
             }
@@ -68,12 +70,14 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
         for (String name : List.of(LOGINS, BODY_LIMIT)) {
             Files.writeString(files.script(name), script(name));
         }
-        writeMap(files.hostMap(), plan.hosts());
-        writeMap(files.routeMap(), plan.routeMap(backends));
+        writeMap(files.hostMap(), plan.hosts().entries());
+        Map<String, String> routes = new TreeMap<>();
+        plan.routes().entries().forEach((key, action) -> routes.put(key, action.toMapValue(backends)));
+        writeMap(files.routeMap(), routes);
         for (RuleMap map : RuleMap.values()) {
-            writeMap(files.map(map), plan.optionMaps().entries().get(map));
+            writeMap(files.map(map), plan.rules(map).entries());
         }
-        writeCertificates(plan.certificates());
+        writeCertificates(plan.certificates().entries().values());
     }
 
     private static void writeMap(Path file, Map<String, String> entries) throws IOException {
@@ -82,16 +86,16 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
         Files.writeString(file, text);
     }
 
-    private void writeCertificates(Map<String, HostCertificate> certificates) throws IOException {
+    private void writeCertificates(Collection<ProxyPlan.ServedCertificate> certificates) throws IOException {
         Files.createDirectories(files.certificates());
         Instant now = Instant.now();
         HostCertificate placeholder = InternalAuthority.create(now).issue("placeholder.invalid", now);
         Files.writeString(files.placeholderCertificate(), pem(placeholder));
         StringBuilder list = new StringBuilder(files.placeholderCertificate() + " placeholder.invalid\n");
-        for (Map.Entry<String, HostCertificate> entry : certificates.entrySet()) {
-            Path file = files.certificate(entry.getValue());
-            Files.writeString(file, pem(entry.getValue()));
-            list.append(file + " " + entry.getKey() + "\n");
+        for (ProxyPlan.ServedCertificate served : certificates) {
+            Path file = files.certificate(served.certificate().id());
+            Files.writeString(file, pem(served.certificate()));
+            list.append(file + " " + served.host() + "\n");
         }
         Files.writeString(files.certificateList(), list);
     }

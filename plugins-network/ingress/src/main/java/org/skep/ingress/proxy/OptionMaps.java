@@ -3,20 +3,14 @@ package org.skep.ingress.proxy;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.Collection;
-import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.skep.api.network.Cidr;
@@ -27,51 +21,39 @@ import org.skep.ingress.route.RouteOptions;
 import org.skep.ingress.route.Site;
 import org.skep.ingress.traffic.Request;
 
-/**
- * The entries of each {@link RuleMap}.
- *
- * @param checkedHosts the host names on which another spelling of a path could avoid a protected route
- */
-record OptionMaps(Map<RuleMap, Map<String, String>> entries, Set<String> checkedHosts) {
+/** Builds the entries of each {@link RuleMap} that depend on the options of routes. */
+final class OptionMaps {
 
     /** In place of a salt, refuses all requests. */
     static final String NO_PASSWORDS = "!";
 
-    private static final String PRESENT = "1";
+    static final String PRESENT = "1";
+
     private static final Pattern ESCAPE = Pattern.compile("%([0-9a-fA-F]{2})");
 
-    static OptionMaps of(List<Site> sites, List<Passwords> passwords, List<Maintenance> pages) {
-        OptionMaps maps = new OptionMaps(new EnumMap<>(RuleMap.class), new HashSet<>());
-        Stream.of(RuleMap.values()).forEach(map -> maps.entries.put(map, new TreeMap<>()));
-        Map<String, Passwords> lists = new HashMap<>();
-        for (Passwords users : passwords) {
-            if (users.error().isEmpty()) {
-                lists.put(users.secret(), users);
-                users.digests().forEach(digest -> maps.put(RuleMap.PASSWORDS, digest.reveal(), PRESENT));
-            }
-        }
-        Map<String, String> messages =
-                pages.stream().collect(Collectors.toMap(Maintenance::target, Maintenance::message));
-        sites.forEach(site -> maps.add(site, lists, messages));
-        return maps;
+    /** By the name of the secret. */
+    private final Map<String, Passwords> lists = new HashMap<>();
+
+    /** By {@link Maintenance#target}. */
+    private final Map<String, String> messages = new HashMap<>();
+
+    OptionMaps(List<Passwords> passwords, List<Maintenance> pages) {
+        passwords.stream().filter(users -> users.error().isEmpty()).forEach(users -> lists.put(users.secret(), users));
+        pages.forEach(page -> messages.put(page.target(), page.message()));
     }
 
-    OptionMaps withServers(Collection<Set<Server>> pools) {
-        Map<String, String> idle = new TreeMap<>();
-        pools.stream()
-                .flatMap(Set::stream)
-                .filter(server -> server.weight() == 0)
-                .forEach(server -> idle.put(server.name(), PRESENT));
-        Map<RuleMap, Map<String, String>> all = new EnumMap<>(entries);
-        all.put(RuleMap.IDLE_SERVERS, idle);
-        return new OptionMaps(all, checkedHosts);
+    /** Returns the entries of {@link RuleMap#PASSWORDS}. */
+    Map<String, String> digests() {
+        Map<String, String> digests = new HashMap<>();
+        lists.values().forEach(users -> users.digests().forEach(digest -> digests.put(digest.reveal(), PRESENT)));
+        return digests;
     }
 
-    private void put(RuleMap map, String key, String value) {
-        entries.get(map).put(key, value);
-    }
-
-    private void add(Site site, Map<String, Passwords> lists, Map<String, String> messages) {
+    /** The result contains {@link RuleMap#PATHS} only if another spelling of a path could avoid a protected route. */
+    Map<RuleMap, Map<String, String>> of(Site site) {
+        Map<String, String> options = new HashMap<>();
+        Map<String, String> clients = new HashMap<>();
+        boolean isProtected = false;
         List<Route> routes = Site.routes(List.of(site)).toList();
         for (Route route : routes) {
             Optional<String> message = Maintenance.targetsOf(route).stream()
@@ -79,21 +61,22 @@ record OptionMaps(Map<RuleMap, Map<String, String>> entries, Set<String> checked
                     .findFirst()
                     .map(messages::get);
             if (message.isPresent() || !route.options().equals(RouteOptions.NONE)) {
-                put(RuleMap.OPTIONS, route.address(), optionsValue(route.options(), lists, message));
+                options.put(route.address(), optionsValue(route.options(), message));
             }
             route.options().allow().stream()
                     .flatMap(subnet -> hexPrefixes(Cidr.parse(subnet).orElseThrow()))
-                    .forEach(prefix -> put(RuleMap.CLIENTS, route.address() + "|" + prefix, PRESENT));
-            if (routes.size() > 1 && (message.isPresent() || route.options().protects())) {
-                checkedHosts.add(site.host());
-            }
+                    .forEach(prefix -> clients.put(route.address() + "|" + prefix, PRESENT));
+            isProtected |= message.isPresent() || route.options().protects();
         }
-        if (checkedHosts.contains(site.host())) {
-            routes.forEach(route -> put(RuleMap.PATHS, canonicalHex(route.address() + "/"), route.address()));
+        if (routes.size() == 1 || !isProtected) {
+            return Map.of(RuleMap.OPTIONS, options, RuleMap.CLIENTS, clients);
         }
+        Map<String, String> paths = new HashMap<>();
+        routes.forEach(route -> paths.put(canonicalHex(route.address() + "/"), route.address()));
+        return Map.of(RuleMap.OPTIONS, options, RuleMap.CLIENTS, clients, RuleMap.PATHS, paths);
     }
 
-    private static String optionsValue(RouteOptions options, Map<String, Passwords> lists, Optional<String> message) {
+    private String optionsValue(RouteOptions options, Optional<String> message) {
         Optional<Passwords> users = Optional.ofNullable(lists.get(options.authSecret()));
         String flags = RouteAction.NONE
                 + (options.allow().isEmpty() ? "" : "a")

@@ -10,7 +10,6 @@ import java.util.UUID;
 import org.skep.api.file.DurableFile;
 import org.skep.api.file.TmpfsLocations;
 import org.skep.api.node.NodeConfig;
-import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.text.Texts;
 
 /** The paths of HAProxy's files. HAProxy also uses the paths as the names of maps and certificates at its socket. */
@@ -69,8 +68,12 @@ record ProxyFiles(Path directory) {
         return directory.resolve("certificates");
     }
 
-    Path certificate(HostCertificate certificate) {
-        return certificates().resolve(certificate.id() + ".pem");
+    Path certificate(String id) {
+        return certificates().resolve(id + ".pem");
+    }
+
+    static String certificateId(Path file) {
+        return file.getFileName().toString().replace(".pem", "");
     }
 
     /** HAProxy cannot remove the first certificate of a list, so the first certificate is one that no site uses. */

@@ -7,11 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -79,14 +79,14 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     private final UnansweredRequests unanswered;
     private final LoginChecker logins = new LoginChecker();
     private final String nodeId;
-    private final String dashboardAddress;
+    private final ProxyPlan plan;
     private final AtomicBoolean updateScheduled = new AtomicBoolean();
     private final List<Runnable> subscriptions = new ArrayList<>();
     private final ScheduledExecutorService thread = Threads.scheduler("skep-ingress");
 
     // The first six fields are null until the node has received the resources.
     private volatile List<ProxySettings> settings;
-    private volatile List<Site> sites;
+    private volatile Map<String, Site> sites;
     private volatile Map<String, HostCertificate> certificates;
     private volatile List<Passwords> passwords;
     private volatile List<Maintenance> maintenance;
@@ -95,13 +95,13 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     private volatile Optional<NetworkMap> appliedMap = Optional.empty();
     private volatile boolean departed;
     private volatile boolean starting = true;
-    private volatile List<Server> remoteServers = List.of();
+    private volatile Collection<Server> remoteServers = List.of();
     private volatile List<String> warnings = List.of();
 
     // Only the thread uses these fields.
     private Optional<ProxyFiles> files = Optional.empty();
     private Optional<Haproxy> haproxy = Optional.empty();
-    private Optional<ProxyPlan> applied = Optional.empty();
+    private Optional<ProxyOptions> applied = Optional.empty();
     private StartupWait startupWait = new StartupWait(System::nanoTime);
     private Optional<Future<?>> startupRetry = Optional.empty();
     private boolean failed;
@@ -122,22 +122,19 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
         this.config = config;
         nodeId = membership.nodeId();
         InetSocketAddress dashboard = config.uiAddress();
-        dashboardAddress =
+        String dashboardAddress =
                 dashboard.getPort() == 0 ? "" : dashboard.getAddress().getHostAddress() + ":" + dashboard.getPort();
+        plan = new ProxyPlan(dashboardAddress, config.publishAddress());
     }
 
     @Activate
     void start() {
         watch(ProxySettings.TYPE, all -> settings = values(all));
-        watch(Site.TYPE, all -> sites = values(all));
+        watch(Site.TYPE, all -> sites = byName(all));
         watch(Passwords.TYPE, all -> passwords = values(all));
         watch(Maintenance.TYPE, all -> maintenance = values(all));
-        watch(
-                CanarySplit.TYPE,
-                all -> splits = all.stream().collect(Collectors.toMap(Resource::name, Resource::value)));
-        watch(HostCertificate.TYPE, all -> {
-            certificates = all.stream().collect(Collectors.toMap(Resource::name, Resource::value));
-        });
+        watch(CanarySplit.TYPE, all -> splits = byName(all));
+        watch(HostCertificate.TYPE, all -> certificates = byName(all));
         SwarmNetworks.Follower follower = networks.follow(this::scheduleUpdate, () -> appliedMap);
         subscriptions.add(follower::close);
     }
@@ -152,6 +149,10 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
 
     private static <T extends Record> List<T> values(List<Resource<T>> all) {
         return all.stream().map(Resource::value).toList();
+    }
+
+    private static <T extends Record> Map<String, T> byName(List<Resource<T>> all) {
+        return all.stream().collect(Collectors.toMap(Resource::name, Resource::value));
     }
 
     /** Takes a {@link ServiceReference} and not the service, because getting the service would start the driver. */
@@ -215,8 +216,8 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
 
     @Override
     public Optional<String> url() {
-        List<Site> current = sites;
-        return selectedSettings().filter(selected -> current != null).flatMap(selected -> current.stream()
+        Map<String, Site> current = sites;
+        return selectedSettings().filter(selected -> current != null).flatMap(selected -> current.values().stream()
                 .filter(site -> site.bindings().get(0).dashboard())
                 .findFirst()
                 .map(site -> "https://" + site.host() + HaproxyConfig.httpsPortSuffix(selected.httpsPort())));
@@ -250,7 +251,9 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
         if (failed || lacksLog || applied.isEmpty() && selectedSettings().isPresent()) {
             update();
         }
-        applied.ifPresent(this::countUnanswered);
+        if (applied.isPresent()) {
+            countUnanswered();
+        }
         if (!failed && applied.isEmpty() && selectedSettings().isEmpty()) {
             checks.ifPresent(timer -> timer.cancel(false));
             checks = Optional.empty();
@@ -265,7 +268,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
         }
     }
 
-    private void countUnanswered(ProxyPlan plan) {
+    private void countUnanswered() {
         try {
             unanswered.poll(haproxy().findRunning().orElseThrow(), plan);
         } catch (IOException | RuntimeException e) {
@@ -322,21 +325,14 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
 
     /** Returns a problem that affects only some routes. */
     private Optional<String> serve(ProxySettings selected, NetworkMap map) throws IOException, InterruptedException {
-        List<Site> current = sites;
-        TaskServers servers = new TaskServers(map, sourceAddress(), splits);
-        OptionMaps options = OptionMaps.of(current, passwords, maintenance);
-        ProxyPlan plan = ProxyPlan.of(
-                selected, current, certificates, options, servers, dashboardAddress, config.publishAddress());
-        Optional<Site.Binding> unreachable = current.stream()
-                .flatMap(site -> site.bindings().stream())
-                .filter(binding -> binding.route().port() != 0 && servers.hasUnreachableTask(binding.serviceId()))
-                .findFirst();
+        Map<String, Site> current = sites;
+        ProxyInputs.Common common =
+                new ProxyInputs.Common(selected, map, sourceAddress(), splits, passwords, maintenance);
+        plan.update(new ProxyInputs(common, current, certificates));
+        Optional<String> unreachable = plan.findUnreachableService();
         // The settings exist only together with sites, but their watch may report first.
         boolean complete = !current.isEmpty() && unreachable.isEmpty();
-        remoteServers = plan.pools().values().stream()
-                .flatMap(Set::stream)
-                .filter(servers::crossesOverlay)
-                .toList();
+        remoteServers = plan.remoteServers();
         if (!startupWait.isOver(haproxy(), complete, remoteServers)) {
             if (!thread.isShutdown()) {
                 startupRetry = Optional.of(
@@ -344,18 +340,21 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
             }
             return Optional.empty();
         }
-        Optional<String> logProblem = traffic.listen(plan.options().logAddress(), files().logToken());
+        ProxyOptions options = plan.options();
+        Optional<String> logProblem = traffic.listen(options.logAddress(), files().logToken());
         lacksLog = logProblem.isPresent();
-        if (!applied.equals(Optional.of(plan))) {
-            // New options replace the process, which cannot be polled afterwards.
-            applied.filter(old -> !old.options().equals(plan.options())).ifPresent(this::countUnanswered);
+        if (plan.hasChanges() || !applied.equals(Optional.of(options))) {
+            if (applied.filter(old -> !old.equals(options)).isPresent()) {
+                // New options replace the process, which cannot be polled afterwards.
+                countUnanswered();
+            }
             haproxy().apply(plan);
-            applied = Optional.of(plan);
+            applied = Optional.of(options);
         }
         Optional<String> loginProblem = logins.serve(haproxy(), passwords);
         return unreachable
-                .map(binding -> "cannot reach the tasks of service " + binding.serviceName()
-                        + ", because this host has no overlay networks")
+                .map(service ->
+                        "cannot reach the tasks of service " + service + ", because this host has no overlay networks")
                 .or(() -> loginProblem)
                 .or(() -> logProblem);
     }

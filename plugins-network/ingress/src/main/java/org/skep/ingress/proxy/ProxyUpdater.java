@@ -3,17 +3,14 @@ package org.skep.ingress.proxy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
-import java.util.stream.Collectors;
-import org.skep.ingress.certificate.HostCertificate;
 
 /** Changes the servers, certificates and routes of a running HAProxy. Not thread-safe. */
 final class ProxyUpdater {
@@ -23,9 +20,6 @@ final class ProxyUpdater {
 
     private final ProxyFiles files;
 
-    /** When each server was first found disabled, by {@link System#nanoTime}. */
-    private final Map<String, Long> disabledSince = new HashMap<>();
-
     /** Empty after an update that failed or was interrupted, so that the next update repairs the process. */
     private Optional<ProxyState> known = Optional.empty();
 
@@ -33,19 +27,21 @@ final class ProxyUpdater {
         this.files = files;
     }
 
-    /** Returns false, without a change, if the process has too few free backends for the plan. */
+    /**
+     * Applies the changed entries of the plan, or all entries if the state of the process is unknown. Returns false,
+     * without a change, if the process has too few free backends for the plan.
+     */
     boolean update(AdminSocket socket, ProxyPlan plan) throws IOException {
         Optional<ProxyState> last = known.filter(state -> state.socket().equals(socket));
         known = Optional.empty();
-        ProxyState state = last.isPresent() ? last.get() : ProxyState.read(socket, files);
-        Map<String, String> backends = assignBackends(state, plan);
-        if (!backends.keySet().containsAll(plan.pools().keySet())) {
+        ProxyState state = last.isPresent() ? last.get() : readState(socket, plan);
+        if (!assignBackends(state, plan.pools())) {
             return false;
         }
         Map<String, Server> desired = new HashMap<>();
-        plan.pools().forEach((pool, members) -> {
+        plan.pools().changedEntries().forEach((pool, members) -> {
             for (Server server : members) {
-                desired.put(backends.get(pool) + "/" + server.name(), server);
+                desired.put(state.backends().get(pool) + "/" + server.name(), server);
             }
         });
         // Add before the maps change, and remove afterwards, so that every route always has its servers. A canary gets
@@ -54,49 +50,57 @@ final class ProxyUpdater {
         setWeights(state, desired, change -> change > 0);
         enableServers(state, desired);
         // A route gets its options before the route is served, and an option gets its users and clients first.
-        Map<RuleMap, Map<String, String>> options = plan.optionMaps().entries();
         for (RuleMap map :
                 List.of(RuleMap.PASSWORDS, RuleMap.CLIENTS, RuleMap.PATHS, RuleMap.IDLE_SERVERS, RuleMap.OPTIONS)) {
-            putEntries(state, files.map(map), options.get(map));
+            putEntries(state, files.map(map), plan.rules(map), Function.identity());
         }
-        updateMap(state, files.routeMap(), plan.routeMap(backends));
-        disableServers(state, desired.keySet());
+        putEntries(state, files.routeMap(), plan.routes(), action -> action.toMapValue(state.backends()));
+        removeEntries(state, files.routeMap(), plan.routes());
+        releaseServers(state, plan.pools(), desired.keySet());
+        deleteServers(state);
         setWeights(state, desired, change -> change < 0);
         // The map of hosts enables the redirects to HTTPS, so the certificates come first.
-        addCertificates(state, plan);
-        updateMap(state, files.hostMap(), plan.hosts());
-        removeCertificates(state, plan);
+        addCertificates(state, plan.certificates());
+        putEntries(state, files.hostMap(), plan.hosts(), Function.identity());
+        removeEntries(state, files.hostMap(), plan.hosts());
+        removeCertificates(state, plan.certificates());
         for (RuleMap map : RuleMap.values()) {
-            removeEntries(state, files.map(map), options.get(map));
+            removeEntries(state, files.map(map), plan.rules(map));
         }
         known = Optional.of(state);
         return true;
     }
 
-    /** Returns the backend of each pool. A pool keeps its backend, and a new pool gets a backend that is not in use. */
-    private Map<String, String> assignBackends(ProxyState state, ProxyPlan plan) throws IOException {
-        Map<String, String> backends = new HashMap<>();
-        Set<String> used = new HashSet<>();
-        for (String value : state.entries(files.routeMap()).values()) {
-            used.add(RouteAction.backendOf(value));
-            if (plan.pools().containsKey(RouteAction.poolOf(value))) {
-                backends.put(RouteAction.poolOf(value), RouteAction.backendOf(value));
+    /** Marks all entries of the process and of the plan as changed. */
+    private ProxyState readState(AdminSocket socket, ProxyPlan plan) throws IOException {
+        ProxyState state = ProxyState.read(socket, files);
+        plan.pools().markAllChanged(state.backends().keySet());
+        plan.certificates().markAllChanged(state.certificates());
+        plan.routes().markAllChanged(state.entries(files.routeMap()).keySet());
+        plan.hosts().markAllChanged(state.entries(files.hostMap()).keySet());
+        for (RuleMap map : RuleMap.values()) {
+            plan.rules(map).markAllChanged(state.entries(files.map(map)).keySet());
+        }
+        // An interrupted update can leave enabled servers that no route uses.
+        for (String backend : state.unusedBackends()) {
+            disableServers(state, backend, Set.of());
+        }
+        return state;
+    }
+
+    /** A pool keeps its backend, and a new pool gets an unused backend. Returns false if there are too few. */
+    private static boolean assignBackends(ProxyState state, SharedMap<Set<Server>> pools) {
+        Iterator<String> unused = state.unusedBackends().iterator();
+        for (String pool : pools.changedEntries().keySet()) {
+            if (!state.backends().containsKey(pool)) {
+                if (!unused.hasNext()) {
+                    return false;
+                }
+                state.backends().put(pool, unused.next());
+                unused.remove();
             }
         }
-        state.servers().forEach((server, enabled) -> {
-            if (enabled) {
-                used.add(server.substring(0, server.indexOf('/')));
-            }
-        });
-        Deque<String> free = state.backends().stream()
-                .filter(name -> !used.contains(name))
-                .collect(Collectors.toCollection(ArrayDeque::new));
-        for (String pool : plan.pools().keySet()) {
-            if (!backends.containsKey(pool) && !free.isEmpty()) {
-                backends.put(pool, free.remove());
-            }
-        }
-        return backends;
+        return true;
     }
 
     private static void enableServers(ProxyState state, Map<String, Server> desired) throws IOException {
@@ -111,6 +115,7 @@ final class ProxyUpdater {
                 socket.change("enable health " + name, "");
                 socket.change("enable server " + name, "");
                 state.servers().put(name, true);
+                state.disabledSince().remove(name);
             }
         }
     }
@@ -127,67 +132,79 @@ final class ProxyUpdater {
         }
     }
 
+    /** Disables the servers that the changed pools have lost, and frees the backends of the removed pools. */
+    private static void releaseServers(ProxyState state, SharedMap<Set<Server>> pools, Set<String> desired)
+            throws IOException {
+        for (String pool : pools.changedKeys()) {
+            if (state.backends().containsKey(pool)) {
+                disableServers(state, state.backends().get(pool), desired);
+                if (!pools.entries().containsKey(pool)) {
+                    state.unusedBackends().add(state.backends().remove(pool));
+                }
+            }
+        }
+    }
+
     /** A disabled server receives no new requests, and keeps its open connections. */
-    private void disableServers(ProxyState state, Set<String> desired) throws IOException {
-        long now = System.nanoTime();
-        Map<String, Boolean> servers = state.servers();
-        disabledSince.keySet().removeIf(name -> desired.contains(name) || servers.getOrDefault(name, true));
-        for (String name : without(servers.keySet(), desired)) {
-            long since = disabledSince.computeIfAbsent(name, any -> now);
-            if (servers.get(name)) {
-                state.socket().change("disable server " + name, "");
-                servers.put(name, false);
-            } else if (now - since > DELETE_DELAY.toNanos()
+    private static void disableServers(ProxyState state, String backend, Set<String> desired) throws IOException {
+        for (Map.Entry<String, Boolean> server : state.serversOf(backend).entrySet()) {
+            if (!desired.contains(server.getKey())) {
+                state.disabledSince().putIfAbsent(server.getKey(), System.nanoTime());
+                if (server.setValue(false)) {
+                    state.socket().change("disable server " + server.getKey(), "");
+                }
+            }
+        }
+    }
+
+    private static void deleteServers(ProxyState state) throws IOException {
+        for (String name : List.copyOf(state.disabledSince().keySet())) {
+            if (System.nanoTime() - state.disabledSince().get(name) > DELETE_DELAY.toNanos()
                     // HAProxy refuses while the server has connections. A later update tries again.
                     && state.socket().run("del server " + name).contains("Server deleted")) {
-                servers.remove(name);
+                state.servers().remove(name);
                 state.weights().remove(name);
+                state.disabledSince().remove(name);
             }
         }
     }
 
-    private static void updateMap(ProxyState state, Path map, Map<String, String> desired) throws IOException {
-        putEntries(state, map, desired);
-        removeEntries(state, map, desired);
-    }
-
-    private static void putEntries(ProxyState state, Path map, Map<String, String> desired) throws IOException {
+    private static <V> void putEntries(ProxyState state, Path map, SharedMap<V> desired, Function<V, String> format)
+            throws IOException {
         Map<String, String> current = state.entries(map);
-        for (Map.Entry<String, String> entry : desired.entrySet()) {
-            String previous = current.put(entry.getKey(), entry.getValue());
-            if (!entry.getValue().equals(previous)) {
+        for (Map.Entry<String, V> entry : desired.changedEntries().entrySet()) {
+            String value = format.apply(entry.getValue());
+            String previous = current.put(entry.getKey(), value);
+            if (!value.equals(previous)) {
                 String verb = previous == null ? "add" : "set";
-                state.socket().change(verb + " map " + map + " " + entry.getKey() + " " + entry.getValue(), "");
+                state.socket().change(verb + " map " + map + " " + entry.getKey() + " " + value, "");
             }
         }
     }
 
-    private static void removeEntries(ProxyState state, Path map, Map<String, String> desired) throws IOException {
-        Map<String, String> current = state.entries(map);
-        for (String key : without(current.keySet(), desired.keySet())) {
-            state.socket().change("del map " + map + " " + key, "");
-            current.remove(key);
+    private static void removeEntries(ProxyState state, Path map, SharedMap<?> desired) throws IOException {
+        for (String key : desired.removedKeys()) {
+            if (state.entries(map).remove(key) != null) {
+                state.socket().change("del map " + map + " " + key, "");
+            }
         }
-    }
-
-    private static List<String> without(Set<String> all, Set<String> kept) {
-        return all.stream().filter(name -> !kept.contains(name)).toList();
     }
 
     /** A renewed certificate is a new entry, so a host name has a certificate at all times. */
-    private void addCertificates(ProxyState state, ProxyPlan plan) throws IOException {
+    private void addCertificates(ProxyState state, SharedMap<ProxyPlan.ServedCertificate> desired) throws IOException {
         AdminSocket socket = state.socket();
-        for (Map.Entry<String, HostCertificate> entry : plan.certificates().entrySet()) {
-            String file = files.certificate(entry.getValue()).toString();
-            if (!state.certificates().add(file)) {
+        for (ProxyPlan.ServedCertificate served : desired.changedEntries().values()) {
+            if (!state.certificates().add(served.certificate().id())) {
                 continue;
             }
+            Path file = files.certificate(served.certificate().id());
             try {
                 // The certificate exists already if an earlier update was interrupted.
                 socket.run("new ssl cert " + file);
-                socket.change("set ssl cert " + file + " <<\n" + HaproxyConfig.pem(entry.getValue()), "Transaction");
+                socket.change(
+                        "set ssl cert " + file + " <<\n" + HaproxyConfig.pem(served.certificate()), "Transaction");
                 socket.change("commit ssl cert " + file, "Success!");
-                String listEntry = file + " " + entry.getKey() + "\n";
+                String listEntry = file + " " + served.host() + "\n";
                 socket.change("add ssl crt-list " + files.certificateList() + " <<\n" + listEntry, "Success!");
             } catch (IOException e) {
                 abortTransaction(socket);
@@ -205,14 +222,13 @@ final class ProxyUpdater {
         }
     }
 
-    private void removeCertificates(ProxyState state, ProxyPlan plan) throws IOException {
-        Set<String> desired = plan.certificates().values().stream()
-                .map(certificate -> files.certificate(certificate).toString())
-                .collect(Collectors.toSet());
-        for (String file : without(state.certificates(), desired)) {
-            state.socket().change("del ssl crt-list " + files.certificateList() + " " + file, "deleted in");
-            state.socket().change("del ssl cert " + file, "deleted!");
-            state.certificates().remove(file);
+    private void removeCertificates(ProxyState state, SharedMap<?> desired) throws IOException {
+        for (String id : desired.removedKeys()) {
+            if (state.certificates().remove(id)) {
+                Path file = files.certificate(id);
+                state.socket().change("del ssl crt-list " + files.certificateList() + " " + file, "deleted in");
+                state.socket().change("del ssl cert " + file, "deleted!");
+            }
         }
     }
 }

@@ -2,7 +2,7 @@ package org.skep.ingress.proxy;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
+import java.util.Collection;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -34,7 +34,7 @@ final class StartupWait {
      * @param complete whether the node has its routes, and the overlay driver if the routes require the driver
      * @param remote the servers on other nodes that are reached through the ingress network
      */
-    boolean isOver(Haproxy haproxy, boolean complete, List<Server> remote) throws IOException {
+    boolean isOver(Haproxy haproxy, boolean complete, Collection<Server> remote) throws IOException {
         over = over || haproxy.isRunning() || complete && !TcpTargetProbe.allUnreachable(remote) || hasTimedOut();
         return over;
     }

@@ -128,7 +128,7 @@ public final class TcpTargetProbe implements TargetProbe, TaskProbe {
     }
 
     /** Whether there are servers, and none of them accepts or refuses a connection. */
-    static boolean allUnreachable(List<Server> servers) throws IOException {
+    static boolean allUnreachable(Collection<Server> servers) throws IOException {
         List<Server> probed = servers.stream().limit(MAX_CONNECTIONS).toList();
         Set<Server> refused = new HashSet<>();
         return !probed.isEmpty() && probe(probed.stream(), refused).containsAll(probed) && refused.isEmpty();

@@ -122,8 +122,8 @@ final class UnansweredRequests {
     }
 
     private void count(ProxyPlan plan, String serverName, long requests) {
-        for (RouteAction route : plan.routes().values()) {
-            for (Server server : plan.pools().getOrDefault(route.pool(), Set.of())) {
+        for (RouteAction route : plan.routes().entries().values()) {
+            for (Server server : plan.pools().entries().getOrDefault(route.pool(), Set.of())) {
                 if (server.name().equals(serverName)) {
                     traffic.addUnanswered(route.address(), server.taskId(), requests);
                     return;

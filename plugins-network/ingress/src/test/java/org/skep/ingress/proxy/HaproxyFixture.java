@@ -50,6 +50,7 @@ abstract class HaproxyFixture {
     final Map<String, List<Site.Binding>> bindings = new TreeMap<>();
     final Map<String, HostCertificate> certificates = new HashMap<>();
     final Map<String, NetworkMap.Task> tasks = new HashMap<>();
+    private final ProxyPlan plan = newPlan();
     List<String> trustedProxies = List.of();
     List<String> proxyProtocolPeers = List.of();
     String clientIpHeader = "";
@@ -93,24 +94,27 @@ abstract class HaproxyFixture {
         haproxy.apply(plan());
     }
 
+    static ProxyPlan newPlan() {
+        return new ProxyPlan("127.0.0.1:8023", Optional.empty());
+    }
+
     ProxyPlan plan() {
-        List<Site> sites = new ArrayList<>();
-        bindings.forEach(
-                (host, all) -> sites.add(new Site(host, all.get(0).route().tls().orElse(Tls.ACME), all)));
+        plan.update(inputs());
+        return plan;
+    }
+
+    ProxyInputs inputs() {
+        Map<String, Site> sites = new HashMap<>();
+        bindings.forEach((host, all) ->
+                sites.put(host, new Site(host, all.get(0).route().tls().orElse(Tls.ACME), all)));
         String loopback = InetAddress.getLoopbackAddress().getHostAddress();
         NetworkMap.Host host = new NetworkMap.Host("node", "node", loopback, Map.of(), "");
         NetworkMap map = new NetworkMap("node", Map.of(), Map.of("node", host), Map.of(), Map.copyOf(tasks));
         ProxySettings settings = new ProxySettings(
                 httpPort, httpsPort, trustedProxies, proxyProtocolPeers, clientIpHeader, THUMBPRINT, true, List.of());
-        TaskServers servers = new TaskServers(map, Optional.empty(), splits);
-        return ProxyPlan.of(
-                settings,
-                sites,
-                certificates,
-                OptionMaps.of(sites, passwords, maintenance),
-                servers,
-                "127.0.0.1:8023",
-                Optional.empty());
+        ProxyInputs.Common common =
+                new ProxyInputs.Common(settings, map, Optional.empty(), splits, passwords, maintenance);
+        return new ProxyInputs(common, sites, Map.copyOf(certificates));
     }
 
     List<Path> sockets() throws IOException {
