@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What one HAProxy process has loaded. Only Skep changes the process, so {@link ProxyUpdater} reads this state once,
+ * The entries of one HAProxy process. Only Skep changes the process, so {@link ProxyUpdater} reads this state once,
  * and then records each of its commands here.
  *
  * @param backends the backend of each pool that a route uses
