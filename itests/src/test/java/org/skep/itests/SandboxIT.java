@@ -7,6 +7,7 @@ import static org.skep.api.testing.Requirement.HAPROXY;
 import static org.skep.api.testing.Requirement.MOUNTS;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -15,6 +16,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -107,8 +109,8 @@ class SandboxIT {
     }
 
     @Test
-    void restartOpensPortsAfterRebootOfTheMachine() {
-        sandbox.run("skep-sandbox start --nodes 1").expectSuccess();
+    void restartOpensPortsAfterRebootOfTheMachine() throws IOException {
+        startOnHighSubnet();
         sandbox.killProcesses();
         assertThat(sandbox.run("skep-sandbox ports").expect(1).err()).contains("skep-sandbox restart node1");
 
@@ -117,6 +119,27 @@ class SandboxIT {
         int port = FreePort.next();
         assertThat(sandbox.onManager("skep service create -d --name web -p " + port + ":80 host sleep 1000 2>&1"))
                 .contains("is published at localhost:" + port);
+    }
+
+    /** The sandboxes of parallel tests take the lowest free subnet, so they would take a low subnet during a reboot. */
+    private void startOnHighSubnet() throws IOException {
+        List<ServerSocket> reservations = new ArrayList<>();
+        try {
+            for (int number = 10; number < 100; number++) {
+                // A new sandbox skips a subnet in which the port of any possible node, such as node9, is in use.
+                InetAddress node9 = InetAddress.getByName("127.0." + number + ".9");
+                try {
+                    reservations.add(new ServerSocket(12000 + 10 * number, 1, node9));
+                } catch (BindException e) {
+                    // Another sandbox is taking this subnet.
+                }
+            }
+            sandbox.run("skep-sandbox start --nodes 1").expectSuccess();
+        } finally {
+            for (ServerSocket reservation : reservations) {
+                reservation.close();
+            }
+        }
     }
 
     @Test
