@@ -3,7 +3,6 @@ package org.skep.runtime.docker.container;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.github.dockerjava.api.command.TopContainerResponse;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
@@ -14,17 +13,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.Exec;
 import org.skep.api.runtime.ExecOptions;
@@ -44,8 +36,6 @@ import org.skep.api.runtime.TaskUsage;
 import org.skep.api.text.FailureText;
 import org.skep.runtime.docker.client.EngineErrors;
 import org.skep.runtime.docker.client.EngineGateway;
-import org.skep.runtime.docker.exec.DockerAttachSession;
-import org.skep.runtime.docker.exec.DockerExecSession;
 import org.skep.runtime.docker.image.ImagePuller;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,8 +49,6 @@ public final class DockerTaskController implements TaskController {
      * be created or removed.
      */
     private static final int MAX_CREATE_ATTEMPTS = 4;
-
-    private static final int ATTACH_TIMEOUT_SECONDS = 30;
 
     /** The label of a task whose image Compose has already pulled or built. Such an image is not pulled again. */
     private static final String COMPOSE_IMAGE_LABEL = "com.docker.compose.image";
@@ -86,15 +74,7 @@ public final class DockerTaskController implements TaskController {
     private final LogSizeLimiter logLimiter;
     private final ResolverFiles resolverFiles;
     private final ContainerLifecycle lifecycle;
-    private final Set<ContainerLogReader> logs = ConcurrentHashMap.newKeySet();
-    private final Set<DockerExecSession> execs = ConcurrentHashMap.newKeySet();
-    private final Set<DockerAttachSession> attachSessions = ConcurrentHashMap.newKeySet();
-    private final CompletableFuture<Void> clientAttached = new CompletableFuture<>();
-    /**
-     * The error if the container cannot be started. Such a container never exits, so attached clients would otherwise
-     * wait forever.
-     */
-    private volatile Optional<String> startFailure = Optional.empty();
+    private final ContainerSessions sessions;
     /** Whether the container is reused from an earlier task, and this task has not started it yet. */
     private boolean resumePending;
 
@@ -122,6 +102,7 @@ public final class DockerTaskController implements TaskController {
         this.logLimiter = logLimiter;
         this.resolverFiles = resolverFiles;
         this.lifecycle = new ContainerLifecycle(task, engine, inspectExecutor, stopExecutor, this::stop);
+        this.sessions = new ContainerSessions(task.name(), engine, lifecycle);
     }
 
     @Override
@@ -334,13 +315,15 @@ public final class DockerTaskController implements TaskController {
             launch();
         }
         lifecycle.onStarted();
-        attachSessions.forEach(DockerAttachSession::applySize);
+        sessions.onStarted();
         lifecycle.awaitHealthy();
     }
 
     private void launch() throws InterruptedException {
         try {
-            awaitAttach();
+            if (request.waitsForAttach()) {
+                sessions.awaitAttach();
+            }
             if (resumePending) {
                 startResumed(lifecycle.containerId());
             } else {
@@ -348,25 +331,9 @@ public final class DockerTaskController implements TaskController {
             }
         } catch (SkepException e) {
             if (!e.code().equals(RuntimeDriver.UNAVAILABLE)) {
-                startFailure = Optional.of(e.getMessage());
-                attachSessions.forEach(session -> session.abort(e.getMessage()));
+                sessions.onStartFailed(e.getMessage());
             }
             throw e;
-        }
-    }
-
-    /** The client must attach before the start, or it would miss output. */
-    private void awaitAttach() throws InterruptedException {
-        if (!request.waitsForAttach()) {
-            return;
-        }
-        try {
-            clientAttached.get(ATTACH_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (TimeoutException e) {
-            throw SkepException.state(
-                    "NOBODY_ATTACHED", "timed out waiting for a client to attach to task " + task.name(), "");
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e);
         }
     }
 
@@ -485,84 +452,37 @@ public final class DockerTaskController implements TaskController {
 
     @Override
     public LogFollower logs(LogOptions options, LogSink sink) {
-        Optional<String> id = id();
-        if (id.isEmpty()) {
-            sink.end("");
-            return () -> {};
-        }
-        ContainerLogReader log =
-                new ContainerLogReader(engine, id.get(), options, sink, lifecycle::hasEnded, logs::remove);
-        logs.add(log);
-        log.open();
-        return log;
+        return sessions.logs(id(), options, sink);
     }
 
     @Override
     public Exec exec(ExecOptions options, ExecSink sink) {
-        if (!lifecycle.isRunning()) {
-            throw notRunning();
-        }
-        DockerExecSession exec = new DockerExecSession(engine, lifecycle.containerId(), options, sink, execs::remove);
-        execs.add(exec);
-        exec.start();
-        return exec;
+        return sessions.exec(options, sink);
     }
 
     @Override
     public Exec attach(ExecOptions options, ExecSink sink) {
-        if (lifecycle.containerId().isEmpty() || lifecycle.hasEnded()) {
-            throw notRunning();
-        }
-        DockerAttachSession attachment = new DockerAttachSession(
-                engine,
-                lifecycle.containerId(),
-                options,
-                sink,
-                lifecycle.exited(),
-                () -> clientAttached.complete(null),
-                attachSessions::remove);
-        attachSessions.add(attachment);
-        attachment.start();
-        startFailure.ifPresent(attachment::abort);
-        return attachment;
+        return sessions.attach(options, sink);
     }
 
     @Override
     public Optional<TaskUsage> usage() {
-        return lifecycle.isRunning() ? ContainerStats.of(engine, lifecycle.containerId()) : Optional.empty();
+        return sessions.usage();
     }
 
     @Override
     public ProcessTable processes(String options) throws InterruptedException {
-        if (!lifecycle.isRunning()) {
-            throw notRunning();
-        }
-        try {
-            TopContainerResponse top = engine.call(client -> client.topContainerCmd(lifecycle.containerId())
-                    .withPsArgs(options)
-                    .exec());
-            return new ProcessTable(
-                    List.of(top.getTitles()),
-                    Stream.of(top.getProcesses()).map(List::of).toList());
-        } catch (DockerException e) {
-            throw EngineErrors.taskFailure("PROCESSES_UNKNOWN", e);
-        }
+        return sessions.processes(options);
     }
 
     @Override
     public void close() {
         events.unwatch(lifecycle);
-        logs.forEach(ContainerLogReader::close);
-        execs.forEach(DockerExecSession::close);
-        attachSessions.forEach(DockerAttachSession::close);
+        sessions.close();
     }
 
     private SkepException containerLost() {
         return SkepException.external("CONTAINER_LOST", "the container of task " + task.name() + " is gone", "", null);
-    }
-
-    private SkepException notRunning() {
-        return SkepException.state("TASK_NOT_RUNNING", "task " + task.name() + " is not running", "");
     }
 
     /**
