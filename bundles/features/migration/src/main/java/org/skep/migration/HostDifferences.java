@@ -4,7 +4,6 @@ import static org.skep.migration.EngineJson.list;
 
 import java.util.List;
 import java.util.regex.Pattern;
-import org.skep.docker.json.JsonValue;
 
 /** Reports the settings of one host that have another effect on Skep's tasks than on those of swarm mode. */
 record HostDifferences(SwarmModeState source, SwarmModeNode node, Findings findings) {
@@ -37,21 +36,5 @@ record HostDifferences(SwarmModeState source, SwarmModeNode node, Findings findi
 
     private String describe(String rule) {
         return "node " + node.hostname() + " has the firewall rule \"" + rule + "\"";
-    }
-
-    void checkSelinux(JsonValue info) {
-        if (list(info, "SecurityOptions").stream()
-                .noneMatch(option -> option.text().contains("name=selinux"))) {
-            return;
-        }
-        source.migratedServices().stream()
-                .filter(service -> !list(service.spec(), "TaskTemplate.ContainerSpec.Secrets")
-                                .isEmpty()
-                        || !list(service.spec(), "TaskTemplate.ContainerSpec.Configs")
-                                .isEmpty())
-                .forEach(
-                        service -> findings.warn(
-                                "node " + node.hostname() + " uses SELinux, so service " + service.name()
-                                        + " cannot read its secrets and configs there without the security option label=disable"));
     }
 }

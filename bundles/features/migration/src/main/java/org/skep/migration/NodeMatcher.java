@@ -33,9 +33,7 @@ record NodeMatcher(Control control, SwarmModeState source, int port, Findings fi
                 source.node(text(info, "Swarm.NodeID")).ifPresent(node -> {
                     matched.put(node.id(), candidates.get(report.getNodeId()));
                     new SwarmModeChecks(source, findings).checkEngine(node, info);
-                    HostDifferences differences = new HostDifferences(source, node, findings);
-                    differences.checkFirewall(report.getUserRulesList());
-                    differences.checkSelinux(info);
+                    new HostDifferences(source, node, findings).checkFirewall(report.getUserRulesList());
                 });
             } else {
                 findings.warn(report.getProblem());

@@ -16,8 +16,7 @@ import org.skep.docker.json.JsonValue;
 
 class HostDifferencesTest {
     private static final String STATE = """
-            {"Services": [{"Spec": {"Name": "web", "EndpointSpec": {"Ports": [{"PublishedPort": 9001}]},
-                                    "TaskTemplate": {"ContainerSpec": {"Secrets": [{"SecretName": "key"}]}}}}]}
+            {"Services": [{"Spec": {"Name": "web", "EndpointSpec": {"Ports": [{"PublishedPort": 9001}]}}}]}
             """;
 
     private final Findings findings = new Findings();
@@ -65,15 +64,6 @@ class HostDifferencesTest {
         differences.checkFirewall(List.of());
 
         assertThat(output()).contains("has not reported", "a closed port can open");
-    }
-
-    @Test
-    void warnsAboutSecretsOnlyWithSelinux() {
-        differences.checkSelinux(JsonValue.of(Map.of("SecurityOptions", List.of("name=seccomp"))));
-        assertThat(output()).isEmpty();
-
-        differences.checkSelinux(JsonValue.of(Map.of("SecurityOptions", List.of("name=selinux"))));
-        assertThat(output()).contains("service web cannot read its secrets");
     }
 
     private void checkFirewall(String rule) {

@@ -53,12 +53,6 @@ public final class EngineCheck implements HostCheck {
                     "Bind mounts, and NFS and tmpfs volumes, can fail.",
                     "Install the engine from the package docker.io or docker-ce."));
         }
-        if (String.valueOf(info.getSecurityOptions()).contains("name=selinux")) {
-            findings.add(Finding.warning(
-                    "Docker Engine uses SELinux, and Skep does not label the files that it mounts into tasks",
-                    "Tasks cannot read their secrets and configs, and their host names can resolve to the ingress network.",
-                    "Give services with secrets or configs the security option label=disable."));
-        }
         return findings;
     }
 }

@@ -2,9 +2,7 @@ package org.skep.runtime.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.model.Info;
-import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 class EngineCheckTest {
@@ -21,12 +19,5 @@ class EngineCheckTest {
                 .singleElement()
                 .asString()
                 .contains("as a snap");
-    }
-
-    @Test
-    void reportsSelinux() throws IOException {
-        Info info = new ObjectMapper().readValue("{\"SecurityOptions\": [\"name=selinux\"]}", Info.class);
-
-        assertThat(EngineCheck.check(info)).singleElement().asString().contains("label=disable");
     }
 }

@@ -1,9 +1,11 @@
 package org.skep.runtime.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 import static org.skep.api.testing.Eventually.eventually;
+import static org.skep.api.testing.Requirement.MOUNTS;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -42,14 +44,20 @@ import org.skep.api.runtime.ContainerConfig;
 import org.skep.api.runtime.ExecOptions;
 import org.skep.api.runtime.LogDriver;
 import org.skep.api.runtime.LogOptions;
+import org.skep.api.runtime.NameResolution;
+import org.skep.api.runtime.NetworkConnection;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskExit;
+import org.skep.api.runtime.TaskFile;
 import org.skep.api.testing.RecordingExec;
 import org.skep.api.testing.RecordingSink;
+import org.skep.api.testing.Requires;
+import org.skep.api.util.ChildProcess;
 import org.skep.runtime.docker.client.EngineClient;
 import org.skep.runtime.docker.client.EngineGateway;
+import org.skep.runtime.docker.client.EngineSettingsReader;
 import org.skep.runtime.docker.container.ApiSocket;
 import org.skep.runtime.docker.container.ContainerEventMonitor;
 import org.skep.runtime.docker.container.ContainerLifecycle;
@@ -66,6 +74,9 @@ class StubEngineTest {
 
     /** Sends no requests to the engine. */
     private static final LogSizeLimiter LOG_LIMITER = new LogSizeLimiter(task -> new LogDriver("local", Map.of()));
+
+    private static final String PROCESS_LABEL = "system_u:system_r:container_t:s0:c1,c2";
+    private static final String MOUNT_LABEL = "system_u:object_r:container_file_t:s0:c1,c2";
 
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final CountDownLatch first = new CountDownLatch(1);
@@ -606,6 +617,10 @@ class StubEngineTest {
     }
 
     private TaskController withoutEvents(TaskDescription task, ApiSocket api) {
+        return withoutEvents(task, api, ResolverFiles.UNCHANGED);
+    }
+
+    private TaskController withoutEvents(TaskDescription task, ApiSocket api, ResolverFiles resolverFiles) {
         ContainerEventMonitor withoutEvents = new ContainerEventMonitor(engine);
         withoutEvents.close();
         return new DockerTaskController(
@@ -615,9 +630,71 @@ class StubEngineTest {
                 new ImagePuller(engine, Duration.ofSeconds(1)),
                 withoutEvents,
                 LOG_LIMITER,
-                ResolverFiles.UNCHANGED,
+                resolverFiles,
                 threads,
                 threads);
+    }
+
+    @Test
+    @Requires(MOUNTS) // to write a label on a kernel without SELinux
+    void givesItsOwnFilesTheSelinuxLabelOfTheContainer(@TempDir Path root) throws Exception {
+        Path secret = Files.createFile(root.resolve("secret"));
+        Path usersFile = Files.createFile(root.resolve("site.conf"));
+        Files.createDirectories(root.resolve("etc/docker"));
+        Files.writeString(root.resolve("etc/docker/daemon.json"), "{\"selinux-enabled\": true}");
+        TaskDescription task = TaskBuilder.of(ContainerConfig.of("app:1")
+                        .files(List.of(new TaskFile(secret, "/run/secrets/key")))
+                        .mounts(List.of(new TaskFile(usersFile, "/etc/site.conf").mount()))
+                        .names(new NameResolution(List.of(), List.of("10.0.1.1"), List.of(), List.of("ndots:2"))))
+                .networks(
+                        new NetworkConnection("0-ingress", List.of(), List.of("10.60.0.5/16"), true),
+                        new NetworkConnection("front", List.of(), List.of("10.0.1.7/24")))
+                .on("n1");
+        answerWithLabels(PROCESS_LABEL);
+        ResolverFiles resolverFiles =
+                new ResolverFiles(Optional.of(root), new EngineSettingsReader(root), root, owner -> owner);
+
+        withoutEvents(task, ApiSocket.NONE, resolverFiles).prepare();
+
+        assertThat(labelOf(secret)).isEqualTo(MOUNT_LABEL);
+        assertThat(labelOf(root.resolve(task.id() + ".hosts"))).isEqualTo(MOUNT_LABEL);
+        assertThat(labelOf(root.resolve(task.id() + ".resolv.conf"))).isEqualTo(MOUNT_LABEL);
+        assertThat(labelOf(usersFile)).isNotEqualTo(MOUNT_LABEL);
+    }
+
+    @Test
+    void rejectsATaskWhoseFilesCannotBeLabelled(@TempDir Path root) {
+        answerWithLabels(PROCESS_LABEL);
+
+        assertThatThrownBy(withSecret(root.resolve("missing"))::prepare)
+                .isInstanceOf(SkepException.class)
+                .hasMessageContainingAll("cannot set the SELinux label " + MOUNT_LABEL, "missing");
+    }
+
+    @Test
+    void anUnconfinedContainerNeedsNoLabels(@TempDir Path root) {
+        answerWithLabels("");
+
+        assertThatCode(withSecret(root.resolve("missing"))::prepare).doesNotThrowAnyException();
+    }
+
+    private TaskController withSecret(Path file) {
+        return withoutEvents(
+                TaskBuilder.of(ContainerConfig.of("app:1").files(List.of(new TaskFile(file, "/run/secrets/key"))))
+                        .on("n1"));
+    }
+
+    private void answerWithLabels(String processLabel) {
+        answers.countDown();
+        answer(200, """
+                {"Id": "c1", "ProcessLabel": "%s", "MountLabel": "%s"}""".formatted(processLabel, MOUNT_LABEL));
+    }
+
+    private static String labelOf(Path file) throws Exception {
+        ProcessBuilder stat = new ProcessBuilder("stat", "--format=%C", file.toString());
+        return ChildProcess.run(stat, new byte[0], Duration.ofSeconds(60))
+                .output()
+                .strip();
     }
 
     @Test

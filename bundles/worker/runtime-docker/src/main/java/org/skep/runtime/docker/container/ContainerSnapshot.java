@@ -71,6 +71,13 @@ record ContainerSnapshot(JsonNode inspected) {
                 .filter(timeout -> !timeout.isNegative() && inspected.has("Id"));
     }
 
+    /** The SELinux label that the container's files need; empty if SELinux does not confine the container. */
+    Optional<String> requiredFileLabel() {
+        return inspected.path("ProcessLabel").asText("").isEmpty()
+                ? Optional.empty()
+                : Optional.of(inspected.path("MountLabel").asText());
+    }
+
     boolean hasMounted(String source) {
         return inspected.path("Mounts").findValuesAsText("Source").contains(source);
     }

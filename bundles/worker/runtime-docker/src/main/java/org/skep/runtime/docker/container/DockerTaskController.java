@@ -9,6 +9,7 @@ import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.exception.NotModifiedException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.Exec;
 import org.skep.api.runtime.ExecOptions;
@@ -31,6 +33,7 @@ import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskExit;
+import org.skep.api.runtime.TaskFile;
 import org.skep.api.runtime.TaskRuntimeStatus;
 import org.skep.api.runtime.TaskUsage;
 import org.skep.api.text.FailureText;
@@ -248,7 +251,14 @@ public final class DockerTaskController implements TaskController {
         checkWarnings(id, created.path("Warnings"));
         connect(id, networksByJoinAtCreation.get(false));
         resolverFiles.beforeStart(task, task.id(), id);
+        new SelinuxLabeler(engine).label(id, ownFiles());
         lifecycle.onCreated(id);
+    }
+
+    /** The mounted files that Skep has created for this task. */
+    private List<Path> ownFiles() {
+        return Stream.concat(task.container().files().stream().map(TaskFile::source), resolverFiles.of(task.id()))
+                .toList();
     }
 
     private void connect(String id, List<NetworkConnection> networks) throws InterruptedException {

@@ -48,9 +48,7 @@ public record ResolverFiles(
             return;
         }
         hideNdots(task, hostConfig);
-        // The container could not read a file without its SELinux label.
-        if (new HostsFile(task, settings).isNeeded()
-                && !settings.values("selinux-enabled").contains("true")) {
+        if (new HostsFile(task, settings).isNeeded()) {
             mount(task, HOSTS, "", hostConfig);
         }
     }
@@ -72,9 +70,15 @@ public record ResolverFiles(
     }
 
     void delete(String taskId) {
-        root.ifPresent(any -> Stream.of(HOSTS, RESOLV_CONF)
-                .map(name -> file(taskId, name).toFile())
-                .forEach(File::delete));
+        of(taskId).map(Path::toFile).forEach(File::delete);
+    }
+
+    /** Lists the files that were created for a task. */
+    Stream<Path> of(String taskId) {
+        return root.stream()
+                .flatMap(any -> Stream.of(HOSTS, RESOLV_CONF))
+                .map(name -> file(taskId, name))
+                .filter(Files::exists);
     }
 
     /**

@@ -1,0 +1,61 @@
+package org.skep.runtime.docker.container;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import org.skep.api.SkepException;
+import org.skep.api.file.IoReasons;
+import org.skep.api.util.ChildProcess;
+import org.skep.runtime.docker.client.EngineErrors;
+import org.skep.runtime.docker.client.EngineGateway;
+
+/**
+ * Gives the files that Skep has created for a container the container's SELinux label, so that only this container can
+ * read the files. The engine's bind option {@code Z} is no alternative: its syntax does not allow a colon in the
+ * target, and mounts an empty directory if the engine cannot see the file.
+ */
+record SelinuxLabeler(EngineGateway engine) {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** Does nothing unless SELinux confines the container. */
+    void label(String containerId, List<Path> files) throws InterruptedException {
+        if (files.isEmpty()) {
+            return;
+        }
+        Optional<String> label = new ContainerSnapshot(
+                        engine.call(client -> engine.raw().inspect("containers", containerId)))
+                .requiredFileLabel();
+        if (label.isPresent()) {
+            chcon(label.get(), files);
+        }
+    }
+
+    /** Java cannot write the extended attribute that holds the label. */
+    private static void chcon(String label, List<Path> files) throws InterruptedException {
+        List<String> command = new ArrayList<>(List.of("chcon", "--", label));
+        files.forEach(file -> command.add(file.toString()));
+        try {
+            ChildProcess.Result result = ChildProcess.run(new ProcessBuilder(command), new byte[0], TIMEOUT);
+            if (result.status() != 0) {
+                throw failure(label, EngineErrors.toLine(result.output()), null);
+            }
+        } catch (IOException e) {
+            throw failure(label, IoReasons.of(e), e);
+        } catch (TimeoutException e) {
+            throw failure(label, "chcon did not finish in " + TIMEOUT.toSeconds() + " seconds", e);
+        }
+    }
+
+    private static SkepException failure(String label, String reason, Exception cause) {
+        return SkepException.resource(
+                "SELINUX_LABEL_FAILED",
+                "cannot set the SELinux label " + label + " on the task's files: " + reason,
+                "let skepd run chcon on these files, or give the service the security option label=disable",
+                cause);
+    }
+}
