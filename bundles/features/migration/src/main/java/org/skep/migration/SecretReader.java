@@ -84,6 +84,8 @@ record SecretReader(MigrationContext context) {
         container.put("Command", List.of("sleep", "600"));
         container.put("ReadOnly", true);
         container.put("CapabilityDrop", List.of("ALL"));
+        // SELinux does not let a confined container run the host's programs.
+        container.put("Privileges", Map.of("SELinuxContext", Map.of("Disable", true)));
         container.put("StopSignal", "SIGKILL");
         container.put(
                 "Mounts",

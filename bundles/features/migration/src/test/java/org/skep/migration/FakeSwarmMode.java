@@ -2,6 +2,7 @@ package org.skep.migration;
 
 import static org.skep.migration.EngineJson.child;
 import static org.skep.migration.EngineJson.copy;
+import static org.skep.migration.EngineJson.flag;
 import static org.skep.migration.EngineJson.list;
 import static org.skep.migration.EngineJson.number;
 import static org.skep.migration.EngineJson.parse;
@@ -62,6 +63,9 @@ final class FakeSwarmMode implements EngineTransport {
     final Set<String> departed = new TreeSet<>();
     final List<String> changes = new ArrayList<>();
     boolean hasReaderImage;
+
+    /** SELinux does not let a confined container run the host's programs. */
+    boolean enforcesSelinux;
 
     /** The tasks of this service fail once, as soon as the node n1 is active. */
     String failingService = "";
@@ -305,6 +309,11 @@ final class FakeSwarmMode implements EngineTransport {
             case "networks create" -> createNetwork(JsonReader.read(body));
             case "images create" -> hasReaderImage = true;
             case "containers exec" -> {
+                JsonValue reader = JsonValue.of(services.get(SecretReader.NAME));
+                if (enforcesSelinux
+                        && !flag(reader, "Spec.TaskTemplate.ContainerSpec.Privileges.SELinuxContext.Disable")) {
+                    return respond(409, Map.of("message", "container reader is not running"));
+                }
                 return respond(201, Map.of("Id", "exec1"));
             }
             case "exec start" -> {

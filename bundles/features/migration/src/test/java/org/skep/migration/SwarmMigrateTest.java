@@ -76,6 +76,15 @@ class SwarmMigrateTest {
     }
 
     @Test
+    void readsSecretsOnAHostWithSelinux() {
+        fixture.swarmMode.enforcesSelinux = true;
+
+        fixture.run("--force");
+
+        fixture.assertRunsInSkep();
+    }
+
+    @Test
     void convertsObjects() throws IOException {
         fixture.run("--force");
 
