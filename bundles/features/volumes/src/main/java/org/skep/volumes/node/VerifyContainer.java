@@ -27,6 +27,7 @@ import org.skep.api.runtime.LogSink;
 import org.skep.api.runtime.NetworkConnection;
 import org.skep.api.runtime.ResourceLimits;
 import org.skep.api.runtime.RuntimeDriver;
+import org.skep.api.runtime.RuntimeVolume;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskExit;
@@ -35,6 +36,7 @@ import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Mount;
 import org.skep.protocol.ResourceRequirements;
 import org.skep.protocol.TaskSpec;
+import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.value.GoDuration;
 
 /** The container in which a verify command runs on a restored copy. */
@@ -90,19 +92,11 @@ record VerifyContainer(RuntimeDriver driver, String nodeId, String name) {
     }
 
     /** Operators can set the command, and viewers can read its output, so the command gets no host access or secrets. */
-    private static ContainerConfig config(ContainerSpec spec, Path copy) throws IOException {
+    private ContainerConfig config(ContainerSpec spec, Path copy) throws IOException {
         List<TaskMount> mounts = new ArrayList<>();
         for (Mount mount : spec.getMountsList()) {
             String source = resolve(copy, mount.getVolumeOptions().getSubpath()).toString();
-            mounts.add(new TaskMount(
-                    TaskMount.Type.BIND,
-                    source,
-                    mount.getTarget(),
-                    false,
-                    TaskMount.Propagation.RPRIVATE,
-                    0,
-                    0,
-                    false));
+            mounts.add(mount(source, mount.getTarget()));
         }
         List<KernelSettings.Ulimit> ulimits = spec.getUlimitsList().stream()
                 .map(limit -> new KernelSettings.Ulimit(limit.getName(), limit.getSoft(), limit.getHard()))
@@ -119,6 +113,17 @@ record VerifyContainer(RuntimeDriver driver, String nodeId, String name) {
                 .healthCheck(Optional.of(NO_HEALTH_CHECK))
                 .log(LOG_DRIVER)
                 .build();
+    }
+
+    /** An engine labels a volume for SELinux, but not a bind mount. Removing this volume leaves the directory. */
+    private TaskMount mount(String directory, String target) {
+        if (driver.volumes().isEmpty()) {
+            return new TaskMount(
+                    TaskMount.Type.BIND, directory, target, false, TaskMount.Propagation.RPRIVATE, 0, 0, false);
+        }
+        Map<String, String> options = Map.of("type", "none", "o", "bind", "device", directory);
+        RuntimeVolume anonymous = new RuntimeVolume("", VolumeLocations.LOCAL_DRIVER, options, Map.of());
+        return TaskMount.of(anonymous, "", target, /* readOnly= */ false, /* populate= */ false);
     }
 
     /** A symbolic link in the snapshot must not lead to the host's files. */

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -28,9 +29,11 @@ import org.skep.api.runtime.LogFollower;
 import org.skep.api.runtime.LogSink;
 import org.skep.api.runtime.NetworkConnection;
 import org.skep.api.runtime.RuntimeDriver;
+import org.skep.api.runtime.RuntimeVolumes;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskExit;
+import org.skep.api.runtime.TaskMount;
 import org.skep.protocol.reach.VolumeVerification;
 import org.skep.protocol.volume.VolumeBackupStepResult;
 
@@ -95,6 +98,27 @@ esac
         assertThat(started.container().host()).isEqualTo(HostAccess.NONE);
         assertThat(started.container().user()).isEqualTo("70");
         assertThat(started.container().mounts().get(0).source()).endsWith("/copy/_data/db");
+    }
+
+    @Test
+    void anEngineMountsTheCopyAsAVolumeSoThatItGetsAnSelinuxLabel() throws Exception {
+        RuntimeDriver engine = fake(RuntimeDriver.class, (method, arguments) -> switch (method) {
+            case "volumes" -> Optional.of(fake(RuntimeVolumes.class, (name, values) -> null));
+            case "controller" -> controller((TaskDescription) arguments[0]);
+            default -> Optional.empty();
+        });
+        Path copy = Files.createDirectories(root.resolve("copy/db")).toRealPath();
+        mount("db");
+        VerifyContainer container = new VerifyContainer(engine, "n1", "test");
+
+        container.run(request.getCommand(), copy.getParent(), Duration.ofSeconds(60));
+        container.remove();
+
+        TaskMount mount = started.container().mounts().get(0);
+        assertThat(mount.volume().orElseThrow().options()).containsEntry("device", copy.toString());
+        assertThat(mount.populate())
+                .as("the image's files must not fill an empty copy")
+                .isFalse();
     }
 
     @Test
