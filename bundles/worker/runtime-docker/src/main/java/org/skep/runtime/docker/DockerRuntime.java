@@ -59,6 +59,7 @@ import org.skep.runtime.docker.container.EngineVolumes;
 import org.skep.runtime.docker.container.LogSizeLimiter;
 import org.skep.runtime.docker.container.OwnerLabels;
 import org.skep.runtime.docker.container.ResolverFiles;
+import org.skep.runtime.docker.container.SelinuxLabeler;
 import org.skep.runtime.docker.image.ImageCleanupTimer;
 import org.skep.runtime.docker.image.ImageDirectory;
 import org.skep.runtime.docker.image.ImagePuller;
@@ -341,6 +342,7 @@ public final class DockerRuntime implements RuntimeDriver {
                 events,
                 new LogSizeLimiter(logDefaults),
                 resolverFiles,
+                new SelinuxLabeler(engine, Path.of("/")),
                 inspectExecutor,
                 stopExecutor);
     }

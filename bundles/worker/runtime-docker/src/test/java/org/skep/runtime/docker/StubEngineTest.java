@@ -66,6 +66,7 @@ import org.skep.runtime.docker.container.DockerTaskController;
 import org.skep.runtime.docker.container.LogSizeLimiter;
 import org.skep.runtime.docker.container.OwnerLabels;
 import org.skep.runtime.docker.container.ResolverFiles;
+import org.skep.runtime.docker.container.SelinuxLabeler;
 import org.skep.runtime.docker.exec.DockerExecSession;
 import org.skep.runtime.docker.image.ImagePuller;
 
@@ -82,6 +83,10 @@ class StubEngineTest {
     private final CountDownLatch first = new CountDownLatch(1);
     private final CountDownLatch answers = new CountDownLatch(1);
     private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    @TempDir
+    private Path root;
+
     private HttpServer server;
     private EngineAddress address;
     private EngineClient client;
@@ -563,6 +568,7 @@ class StubEngineTest {
                     heard,
                     LOG_LIMITER,
                     ResolverFiles.UNCHANGED,
+                    new SelinuxLabeler(engine, root),
                     threads,
                     threads);
             task.prepare();
@@ -631,13 +637,14 @@ class StubEngineTest {
                 withoutEvents,
                 LOG_LIMITER,
                 resolverFiles,
+                new SelinuxLabeler(engine, root),
                 threads,
                 threads);
     }
 
     @Test
     @Requires(MOUNTS) // to write a label on a kernel without SELinux
-    void givesItsOwnFilesTheSelinuxLabelOfTheContainer(@TempDir Path root) throws Exception {
+    void givesItsOwnFilesTheSelinuxLabelOfTheContainer() throws Exception {
         Path secret = Files.createFile(root.resolve("secret"));
         Path usersFile = Files.createFile(root.resolve("site.conf"));
         Files.createDirectories(root.resolve("etc/docker"));
@@ -663,7 +670,21 @@ class StubEngineTest {
     }
 
     @Test
-    void rejectsATaskWhoseFilesCannotBeLabelled(@TempDir Path root) {
+    @Requires(MOUNTS) // to write a label on a kernel without SELinux
+    void labelsFilesBeforeTheEngineChecksThem() throws Exception {
+        enableSelinux();
+        Path secret = Files.createFile(root.resolve("secret"));
+        answers.countDown();
+        answer(400, "{\"message\": \"the test refuses the container\"}");
+        answer("/v1.45/images/", () -> "{}");
+
+        assertThatThrownBy(withSecret(secret)::prepare).hasMessageContaining("the test refuses the container");
+
+        assertThat(labelOf(secret)).isEqualTo("system_u:object_r:container_file_t:s0");
+    }
+
+    @Test
+    void rejectsATaskWhoseFilesCannotBeLabelled() {
         answerWithLabels(PROCESS_LABEL);
 
         assertThatThrownBy(withSecret(root.resolve("missing"))::prepare)
@@ -672,10 +693,15 @@ class StubEngineTest {
     }
 
     @Test
-    void anUnconfinedContainerNeedsNoLabels(@TempDir Path root) {
+    void anUnconfinedContainerNeedsNoLabels() throws IOException {
+        enableSelinux();
         answerWithLabels("");
 
         assertThatCode(withSecret(root.resolve("missing"))::prepare).doesNotThrowAnyException();
+    }
+
+    private void enableSelinux() throws IOException {
+        Files.createFile(Files.createDirectories(root.resolve("sys/fs/selinux")).resolve("enforce"));
     }
 
     private TaskController withSecret(Path file) {

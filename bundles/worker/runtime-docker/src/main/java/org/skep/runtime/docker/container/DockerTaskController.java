@@ -76,6 +76,7 @@ public final class DockerTaskController implements TaskController {
     private final ContainerEventMonitor events;
     private final LogSizeLimiter logLimiter;
     private final ResolverFiles resolverFiles;
+    private final SelinuxLabeler labeler;
     private final ContainerLifecycle lifecycle;
     private final ContainerSessions sessions;
     /** Whether the container is reused from an earlier task, and this task has not started it yet. */
@@ -94,6 +95,7 @@ public final class DockerTaskController implements TaskController {
             ContainerEventMonitor events,
             LogSizeLimiter logLimiter,
             ResolverFiles resolverFiles,
+            SelinuxLabeler labeler,
             Executor inspectExecutor,
             Executor stopExecutor) {
         this.task = task;
@@ -104,6 +106,7 @@ public final class DockerTaskController implements TaskController {
         this.events = events;
         this.logLimiter = logLimiter;
         this.resolverFiles = resolverFiles;
+        this.labeler = labeler;
         this.lifecycle = new ContainerLifecycle(task, engine, inspectExecutor, stopExecutor, this::stop);
         this.sessions = new ContainerSessions(task.name(), engine, lifecycle);
     }
@@ -246,12 +249,14 @@ public final class DockerTaskController implements TaskController {
         if (!request.networks().isEmpty()) {
             resolverFiles.beforeCreation(task, body.withObjectProperty("HostConfig"));
         }
+        List<Path> ownFiles = ownFiles();
+        labeler.beforeCreation(ownFiles);
         JsonNode created = engine.call(client -> engine.raw().post(path, body));
         String id = created.path("Id").asText();
         checkWarnings(id, created.path("Warnings"));
         connect(id, networksByJoinAtCreation.get(false));
         resolverFiles.beforeStart(task, task.id(), id);
-        new SelinuxLabeler(engine).label(id, ownFiles());
+        labeler.afterCreation(id, ownFiles);
         lifecycle.onCreated(id);
     }
 

@@ -1,6 +1,7 @@
 package org.skep.runtime.docker.container;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,18 +13,37 @@ import org.skep.api.file.IoReasons;
 import org.skep.api.util.ChildProcess;
 import org.skep.runtime.docker.client.EngineErrors;
 import org.skep.runtime.docker.client.EngineGateway;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Gives the files that Skep has created for a container the container's SELinux label, so that only this container can
- * read the files. The engine's bind option {@code Z} is no alternative: its syntax does not allow a colon in the
- * target, and mounts an empty directory if the engine cannot see the file.
+ * Sets the SELinux labels of the files that Skep has created for a container. The engine's bind option {@code Z} is no
+ * alternative: Debian's policy does not let the engine relabel these files, and the option's syntax mounts an empty
+ * directory if the engine cannot see a file.
+ *
+ * @param root the root directory of this host
  */
-record SelinuxLabeler(EngineGateway engine) {
+public record SelinuxLabeler(EngineGateway engine, Path root) {
 
+    private static final Logger LOG = LoggerFactory.getLogger(SelinuxLabeler.class);
+    private static final String SHARED_LABEL = "system_u:object_r:container_file_t:s0";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** Does nothing unless SELinux confines the container. */
-    void label(String containerId, List<Path> files) throws InterruptedException {
+    /** A confined engine refuses to mount a file whose type is not meant for containers. */
+    void beforeCreation(List<Path> files) throws InterruptedException {
+        if (files.isEmpty() || !Files.exists(root.resolve("sys/fs/selinux/enforce"))) {
+            return;
+        }
+        try {
+            chcon(SHARED_LABEL, files);
+        } catch (SkepException e) {
+            // A policy without this type does not confine the engine.
+            LOG.debug("Mounting the files with their current labels: {}", e.getMessage());
+        }
+    }
+
+    /** Gives the files the label of a confined container, so that no other container can read them. */
+    void afterCreation(String containerId, List<Path> files) throws InterruptedException {
         if (files.isEmpty()) {
             return;
         }
