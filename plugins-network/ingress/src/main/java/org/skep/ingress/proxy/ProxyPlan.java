@@ -81,14 +81,16 @@ final class ProxyPlan {
                         new SharedCertificates(wildcard, name -> Optional.ofNullable(available.get(name)))::nameFor)
                 .map(name -> new ServedCertificate(name, available.get(name)));
         certificates.replace(
-                host, served.map(one -> Map.of(one.certificate().id(), one)).orElse(Map.of()));
+                host,
+                served.map(found -> Map.of(found.certificate().id(), found)).orElse(Map.of()));
         Map<RuleMap, Map<String, String>> options = site.map(optionMaps::of).orElse(Map.of());
         for (RuleMap map : List.of(RuleMap.OPTIONS, RuleMap.CLIENTS, RuleMap.PATHS)) {
             rules.get(map).replace(host, options.getOrDefault(map, Map.of()));
         }
         hosts.replace(
                 host,
-                site.map(one -> Map.of(host, hostValue(one, served.isPresent(), options.containsKey(RuleMap.PATHS))))
+                site.map(found ->
+                                Map.of(host, hostValue(found, served.isPresent(), options.containsKey(RuleMap.PATHS))))
                         .orElse(Map.of()));
     }
 
