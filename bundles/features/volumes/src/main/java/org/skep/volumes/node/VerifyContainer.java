@@ -28,6 +28,7 @@ import org.skep.api.runtime.NetworkConnection;
 import org.skep.api.runtime.ResourceLimits;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.RuntimeVolume;
+import org.skep.api.runtime.RuntimeVolumes;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskExit;
@@ -39,7 +40,11 @@ import org.skep.protocol.TaskSpec;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.value.GoDuration;
 
-/** The container in which a verify command runs on a restored copy. */
+/**
+ * The container in which a verify command runs on a restored copy.
+ *
+ * @param name the name of the container, and of the engine's scratch volume that holds the copy
+ */
 record VerifyContainer(RuntimeDriver driver, String nodeId, String name) {
 
     private static final String FAILED = "VERIFY_COMMAND_FAILED";
@@ -92,10 +97,10 @@ record VerifyContainer(RuntimeDriver driver, String nodeId, String name) {
     }
 
     /** Operators can set the command, and viewers can read its output, so the command gets no host access or secrets. */
-    private ContainerConfig config(ContainerSpec spec, Path copy) throws IOException {
+    private ContainerConfig config(ContainerSpec spec, Path copy) throws IOException, InterruptedException {
         List<TaskMount> mounts = new ArrayList<>();
         for (Mount mount : spec.getMountsList()) {
-            String source = resolve(copy, mount.getVolumeOptions().getSubpath()).toString();
+            Path source = resolve(copy, mount.getVolumeOptions().getSubpath());
             mounts.add(mount(source, mount.getTarget()));
         }
         List<KernelSettings.Ulimit> ulimits = spec.getUlimitsList().stream()
@@ -115,15 +120,22 @@ record VerifyContainer(RuntimeDriver driver, String nodeId, String name) {
                 .build();
     }
 
-    /** An engine labels a volume for SELinux, but not a bind mount. Removing this volume leaves the directory. */
-    private TaskMount mount(String directory, String target) {
-        if (driver.volumes().isEmpty()) {
+    /** Prefers a subpath of the scratch volume, because the engine labels a volume for SELinux, but not a bind mount. */
+    private TaskMount mount(Path source, String target) throws IOException, InterruptedException {
+        Optional<RuntimeVolumes> engine = driver.volumes();
+        Optional<Path> scratch = engine.isPresent() && engine.get().supportsSubpaths()
+                ? engine.get().find(name).flatMap(RuntimeVolumes.Stored::directory)
+                : Optional.empty();
+        if (scratch.isEmpty()) {
             return new TaskMount(
-                    TaskMount.Type.BIND, directory, target, false, TaskMount.Propagation.RPRIVATE, 0, 0, false);
+                    TaskMount.Type.BIND, source.toString(), target, false, TaskMount.Propagation.RPRIVATE, 0, 0, false);
         }
-        Map<String, String> options = Map.of("type", "none", "o", "bind", "device", directory);
-        RuntimeVolume anonymous = new RuntimeVolume("", VolumeLocations.LOCAL_DRIVER, options, Map.of());
-        return TaskMount.of(anonymous, "", target, /* readOnly= */ false, /* populate= */ false);
+        return TaskMount.of(
+                new RuntimeVolume(name, VolumeLocations.LOCAL_DRIVER, Map.of(), Map.of()),
+                scratch.get().toRealPath().relativize(source).toString(),
+                target,
+                /* readOnly= */ false,
+                /* populate= */ false);
     }
 
     /** A symbolic link in the snapshot must not lead to the host's files. */

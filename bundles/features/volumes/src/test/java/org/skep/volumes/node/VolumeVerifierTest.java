@@ -101,24 +101,40 @@ esac
     }
 
     @Test
-    void anEngineMountsTheCopyAsAVolumeSoThatItGetsAnSelinuxLabel() throws Exception {
-        RuntimeDriver engine = fake(RuntimeDriver.class, (method, arguments) -> switch (method) {
-            case "volumes" -> Optional.of(fake(RuntimeVolumes.class, (name, values) -> null));
-            case "controller" -> controller((TaskDescription) arguments[0]);
-            default -> Optional.empty();
-        });
-        Path copy = Files.createDirectories(root.resolve("copy/db")).toRealPath();
-        mount("db");
-        VerifyContainer container = new VerifyContainer(engine, "n1", "test");
+    void mountsASubpathOfTheScratchVolumeSoThatTheEngineLabelsTheCopy() throws Exception {
+        TaskMount mount = mountOfAFile(/* supportsSubpaths= */ true);
 
-        container.run(request.getCommand(), copy.getParent(), Duration.ofSeconds(60));
-        container.remove();
-
-        TaskMount mount = started.container().mounts().get(0);
-        assertThat(mount.volume().orElseThrow().options()).containsEntry("device", copy.toString());
+        assertThat(mount.volume().orElseThrow().name()).isEqualTo("test");
+        assertThat(mount.source()).isEqualTo("copy/app.conf");
         assertThat(mount.populate())
                 .as("the image's files must not fill an empty copy")
                 .isFalse();
+    }
+
+    @Test
+    void bindsTheCopyOnAnEngineWithoutSubpaths() throws Exception {
+        TaskMount mount = mountOfAFile(/* supportsSubpaths= */ false);
+
+        assertThat(mount.type()).isEqualTo(TaskMount.Type.BIND);
+        assertThat(mount.source()).endsWith("/copy/app.conf");
+    }
+
+    private TaskMount mountOfAFile(boolean supportsSubpaths) throws Exception {
+        RuntimeVolumes volumes = fake(RuntimeVolumes.class, (method, arguments) -> switch (method) {
+            case "supportsSubpaths" -> supportsSubpaths;
+            default -> Optional.of(new RuntimeVolumes.Stored(Optional.of(root), false));
+        });
+        RuntimeDriver engine = fake(RuntimeDriver.class, (method, arguments) -> switch (method) {
+            case "controller" -> controller((TaskDescription) arguments[0]);
+            default -> Optional.of(volumes);
+        });
+        Path copy = Files.createDirectory(root.resolve("copy"));
+        Files.createFile(copy.resolve("app.conf"));
+        mount("app.conf");
+        VerifyContainer container = new VerifyContainer(engine, "n1", "test");
+        container.run(request.getCommand(), copy, Duration.ofSeconds(60));
+        container.remove();
+        return started.container().mounts().get(0);
     }
 
     @Test
