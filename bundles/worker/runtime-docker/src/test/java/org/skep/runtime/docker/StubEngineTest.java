@@ -693,6 +693,14 @@ class StubEngineTest {
     }
 
     @Test
+    @Requires(MOUNTS) // because the kernel checks the privilege before the file system
+    void acceptsAFileSystemWithoutLabels() {
+        answerWithLabels(PROCESS_LABEL);
+
+        assertThatCode(withSecret(Path.of("/proc/version"))::prepare).doesNotThrowAnyException();
+    }
+
+    @Test
     void anUnconfinedContainerNeedsNoLabels() throws IOException {
         enableSelinux();
         answerWithLabels("");

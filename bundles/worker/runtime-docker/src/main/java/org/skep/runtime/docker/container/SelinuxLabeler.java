@@ -59,9 +59,11 @@ public record SelinuxLabeler(EngineGateway engine, Path root) {
     private static void chcon(String label, List<Path> files) throws InterruptedException {
         List<String> command = new ArrayList<>(List.of("chcon", "--", label));
         files.forEach(file -> command.add(file.toString()));
+        ProcessBuilder program = new ProcessBuilder(command);
+        program.environment().put("LC_ALL", "C");
         try {
-            ChildProcess.Result result = ChildProcess.run(new ProcessBuilder(command), new byte[0], TIMEOUT);
-            if (result.status() != 0) {
+            ChildProcess.Result result = ChildProcess.run(program, new byte[0], TIMEOUT);
+            if (result.status() != 0 && !areLabelsUnsupported(result.output())) {
                 throw failure(label, EngineErrors.toLine(result.output()), null);
             }
         } catch (IOException e) {
@@ -69,6 +71,11 @@ public record SelinuxLabeler(EngineGateway engine, Path root) {
         } catch (TimeoutException e) {
             throw failure(label, "chcon did not finish in " + TIMEOUT.toSeconds() + " seconds", e);
         }
+    }
+
+    /** Like the engine, accept a file system that has one label for all its files. */
+    private static boolean areLabelsUnsupported(String errors) {
+        return !errors.isEmpty() && errors.lines().allMatch(line -> line.endsWith(": Operation not supported"));
     }
 
     private static SkepException failure(String label, String reason, Exception cause) {
