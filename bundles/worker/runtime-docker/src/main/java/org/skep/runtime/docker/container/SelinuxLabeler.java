@@ -34,12 +34,8 @@ public record SelinuxLabeler(EngineGateway engine, Path root) {
         if (files.isEmpty() || !Files.exists(root.resolve("sys/fs/selinux/enforce"))) {
             return;
         }
-        try {
-            chcon(SHARED_LABEL, files);
-        } catch (SkepException e) {
-            // A policy without this type does not confine the engine.
-            LOG.debug("Mounting the files with their current labels: {}", e.getMessage());
-        }
+        // A policy without this type does not confine the engine.
+        chcon(SHARED_LABEL, files).ifPresent(errors -> LOG.debug("Keeping the current labels: {}", errors));
     }
 
     /** Gives the files the label of a confined container, so that no other container can read them. */
@@ -50,39 +46,46 @@ public record SelinuxLabeler(EngineGateway engine, Path root) {
         Optional<String> label = new ContainerSnapshot(
                         engine.call(client -> engine.raw().inspect("containers", containerId)))
                 .requiredFileLabel();
-        if (label.isPresent()) {
-            chcon(label.get(), files);
+        Optional<String> errors = label.isEmpty() ? Optional.empty() : chcon(label.get(), files);
+        if (errors.isEmpty()) {
+            return;
         }
+        String message = "cannot set the SELinux label " + label.get() + " on the task's files: "
+                + EngineErrors.toLine(errors.get());
+        if (!errors.get().lines().allMatch(line -> line.endsWith(": Operation not supported"))) {
+            throw SkepException.resource(
+                    "SELINUX_LABEL_FAILED",
+                    message,
+                    "let skepd run chcon on these files, or give the service the security option label=disable",
+                    null);
+        }
+        // Like the engine, accept a file system that has one label for all its files.
+        LOG.warn(
+                "Container {} can read its files only if their file system's label allows it: {}",
+                containerId,
+                message);
     }
 
-    /** Java cannot write the extended attribute that holds the label. */
-    private static void chcon(String label, List<Path> files) throws InterruptedException {
+    /**
+     * Runs chcon, because Java cannot write the extended attribute that holds the label.
+     *
+     * @return the errors, one per line; empty after success
+     */
+    private static Optional<String> chcon(String label, List<Path> files) throws InterruptedException {
         List<String> command = new ArrayList<>(List.of("chcon", "--", label));
         files.forEach(file -> command.add(file.toString()));
         ProcessBuilder program = new ProcessBuilder(command);
         program.environment().put("LC_ALL", "C");
         try {
             ChildProcess.Result result = ChildProcess.run(program, new byte[0], TIMEOUT);
-            if (result.status() != 0 && !areLabelsUnsupported(result.output())) {
-                throw failure(label, EngineErrors.toLine(result.output()), null);
+            if (result.status() == 0) {
+                return Optional.empty();
             }
+            return Optional.of(result.output().isBlank() ? "chcon exited with " + result.status() : result.output());
         } catch (IOException e) {
-            throw failure(label, IoReasons.of(e), e);
+            return Optional.of("cannot run chcon: " + IoReasons.of(e));
         } catch (TimeoutException e) {
-            throw failure(label, "chcon did not finish in " + TIMEOUT.toSeconds() + " seconds", e);
+            return Optional.of("chcon did not finish in " + TIMEOUT.toSeconds() + " seconds");
         }
-    }
-
-    /** Like the engine, accept a file system that has one label for all its files. */
-    private static boolean areLabelsUnsupported(String errors) {
-        return !errors.isEmpty() && errors.lines().allMatch(line -> line.endsWith(": Operation not supported"));
-    }
-
-    private static SkepException failure(String label, String reason, Exception cause) {
-        return SkepException.resource(
-                "SELINUX_LABEL_FAILED",
-                "cannot set the SELinux label " + label + " on the task's files: " + reason,
-                "let skepd run chcon on these files, or give the service the security option label=disable",
-                cause);
     }
 }
