@@ -14,6 +14,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,14 +40,28 @@ class StoredStateIT {
     private static final String RELEASE_0_3 = "release-403930f3";
     private static final String RELEASE_0_4 = "release-f4f3f0af0";
     private static final String RELEASE_0_5 = "release-73188b537";
+    private static final String RELEASE_0_6 = "release-7601e55c3";
     private static final String BACKUP_PASSWORD = "correct horse battery";
     private static final int STORED_GIT_PORT = 19443;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+    /**
+     * The parent of the bind directories in the state of release 0.6.0. The service {@code ledger} writes to the
+     * directory {@code ledger}, which existed before the service. The removed service {@code importer} has written to
+     * the directory {@code imports}, which Skep created.
+     */
+    private static final Path STORED_BINDS = Path.of("/tmp/skep-stored-binds");
+
     @ParameterizedTest
-    @ValueSource(strings = {"format-1", "release-f739695", RELEASE_0_2, RELEASE_0_3, RELEASE_0_4, RELEASE_0_5})
+    @ValueSource(
+            strings = {"format-1", "release-f739695", RELEASE_0_2, RELEASE_0_3, RELEASE_0_4, RELEASE_0_5, RELEASE_0_6})
     void loadsStateOfEarlierVersion(String format) throws IOException {
-        boolean hasPlugin = List.of(RELEASE_0_4, RELEASE_0_5).contains(format);
+        boolean hasPlugin = List.of(RELEASE_0_4, RELEASE_0_5, RELEASE_0_6).contains(format);
+        boolean hasMounts = format.equals(RELEASE_0_6);
+        if (hasMounts) {
+            createBindDirectory("ledger", "first entry");
+            createBindDirectory("imports", "first import");
+        }
         try (SkepNode node = storedNode(format)) {
             awaitOutput(
                     node,
@@ -59,7 +74,8 @@ class StoredStateIT {
                     .isEqualTo("{\"tier\":\"back\"}");
             assertThat(outputOf(node, "config", "inspect", "--pretty", "palette"))
                     .contains("colour = red");
-            assertThat(outputOf(node, "volume", "ls", "-q")).isEqualTo(hasPlugin ? "data\nnotes" : "data");
+            assertThat(outputOf(node, "volume", "ls", "-q"))
+                    .isEqualTo(hasMounts ? "data\nnotes\nrecords" : hasPlugin ? "data\nnotes" : "data");
             assertThat(outputOf(node, "network", "ls", "-q", "--filter", "name=lonely"))
                     .isNotEmpty();
             assertThat(outputOf(node, "node", "inspect", "-f", "{{json .Spec.Labels}}", "self"))
@@ -93,6 +109,11 @@ class StoredStateIT {
                 // The volume's driver is a plug-in that was compiled against that release.
                 awaitOutput(node, "task exec notes.1 test -d notes/ && echo mounted", "mounted");
                 rollBackFailedRelease(node);
+            }
+            if (hasMounts) {
+                assertVolumeAndBackupSettings(node, "/dev/null/backups");
+                awaitOutput(node, "task exec db.1 cat records/rows", "first record");
+                awaitOutput(node, "task exec ledger.1 cat ledger/rows", "first entry");
             }
 
             node.skep("service", "update", "--quiet", "--update-monitor=100ms", "--env-add", "GREETING=again", "worker")
@@ -228,6 +249,14 @@ class StoredStateIT {
                         "data"))
                 .isEqualTo(outputOf(node, "node", "ls", "-q") + " current");
         assertThat(node.stateDir().resolve("volumes/data/_data/rows")).hasContent("first row");
+    }
+
+    /** The stored state has the absolute path, so all runs on a machine share the directory, and no run deletes it. */
+    private static void createBindDirectory(String name, String row) throws IOException {
+        Path rows = Files.createDirectories(STORED_BINDS.resolve(name)).resolve("rows");
+        if (!Files.exists(rows)) {
+            Files.writeString(rows, row + "\n", StandardOpenOption.CREATE_NEW);
+        }
     }
 
     private static SkepNode storedNode(String name) throws IOException {
