@@ -84,7 +84,7 @@
 
   <properties>
     <!-- The version of all modules. The examples have no parent POM, and repeat it as skep.version. -->
-    <revision>0.6.0</revision>
+    <revision>0.7.0</revision>
 
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Keep line numbers for stack traces. Local variable names would add 5 MB to each daemon's memory. -->

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  */
 class ApiBaselineTest {
 
-    private static final File RELEASED = new File("src/test/resources/baseline/org.skep.api-0.5.0.jar");
+    private static final File RELEASED = new File("src/test/resources/baseline/org.skep.api-0.6.0.jar");
     private static final File CURRENT = new File("target/classes");
 
     @Test
