@@ -59,6 +59,7 @@
       <outputDirectory>share/doc</outputDirectory>
       <includes>
         <include>README.md</include>
+        <include>CHANGELOG.md</include>
         <include>CONTRIBUTING.md</include>
         <include>SECURITY.md</include>
         <include>LICENSE</include>

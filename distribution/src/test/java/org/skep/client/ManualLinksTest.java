@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the relative links, images and anchors of the manual and the READMEs. */
+/** Checks the relative links, images and anchors of the manual, the changelog and the READMEs. */
 class ManualLinksTest {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -32,6 +32,7 @@ class ManualLinksTest {
     void everyLinkHasATarget() throws IOException {
         List<Path> pages = new ArrayList<>(manualPages());
         pages.add(ROOT.resolve("README.md"));
+        pages.add(ROOT.resolve("CHANGELOG.md"));
         pages.add(ROOT.resolve("CONTRIBUTING.md"));
         try (Stream<Path> examples = Files.list(ROOT.resolve("examples"))) {
             examples.map(dir -> dir.resolve("README.md")).filter(Files::exists).forEach(pages::add);
