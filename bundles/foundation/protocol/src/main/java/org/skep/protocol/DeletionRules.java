@@ -36,20 +36,25 @@ public final class DeletionRules {
 
     /**
      * Returns whether a move may overwrite the data on its destination. An engine volume that an earlier move has kept
-     * is overwritten only if a user chose that node, and nothing has changed the data since.
+     * is overwritten only if a user chose that node, and the report shows that nothing has changed the data since.
      *
      * @param found the destination's report, with the modification time
      */
     public static boolean moveMayOverwrite(Volume volume, String nodeId, VolumeData found) {
-        VolumeMarker marker = found.getMarker();
-        boolean changed = marker.hasOutdatedAt()
-                && Times.instant(found.getModifiedAt()).isAfter(Times.instant(marker.getOutdatedAt()));
         return VolumeLocations.find(volume, nodeId)
                 .filter(VolumeLocations::isLeftover)
                 .filter(copy -> copy.getState() == VolumeLocation.State.INCOMPLETE
                         || !found.getExternal()
-                        || !volume.getMove().getDrain() && !changed)
+                        || !volume.getMove().getDrain() && isKnownUnchanged(found))
                 .isPresent();
+    }
+
+    /** A copy without a marker counts as changed, because a user may have recreated the volume with other data. */
+    private static boolean isKnownUnchanged(VolumeData copy) {
+        VolumeMarker marker = copy.getMarker();
+        return copy.hasModifiedAt()
+                && marker.hasOutdatedAt()
+                && !Times.instant(copy.getModifiedAt()).isAfter(Times.instant(marker.getOutdatedAt()));
     }
 
     /** Returns whether a restore to the node would replace data that is not the volume's current data. */

@@ -8,6 +8,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.skep.protocol.volume.SnapshotRetention;
 import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.protocol.volume.VolumeData;
+import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeSnapshot;
 
 class DeletionRulesTest {
@@ -24,6 +26,50 @@ class DeletionRulesTest {
         return Volume.newBuilder()
                 .setMeta(Meta.newBuilder().setCreatedAt(Times.timestamp(Instant.ofEpochSecond(second))))
                 .build();
+    }
+
+    /** Returns the report on an engine volume that a move has kept, and has marked at second 10. */
+    private static VolumeData.Builder keptCopy(int modifiedAtSecond) {
+        VolumeData.Builder copy = VolumeData.newBuilder()
+                .setExternal(true)
+                .setModifiedAt(Times.timestamp(Instant.ofEpochSecond(modifiedAtSecond)));
+        copy.getMarkerBuilder().setOutdatedAt(Times.timestamp(Instant.ofEpochSecond(10)));
+        return copy;
+    }
+
+    private static boolean moveMayOverwrite(VolumeLocation.State state, VolumeData.Builder found) {
+        Volume volume = Volume.newBuilder()
+                .addLocations(VolumeLocation.newBuilder().setNodeId("a").setState(state))
+                .build();
+        return DeletionRules.moveMayOverwrite(volume, "a", found.build());
+    }
+
+    @Test
+    void moveOverwritesKeptCopyOnlyIfUnchanged() {
+        assertThat(moveMayOverwrite(VolumeLocation.State.MOVED, keptCopy(9))).isTrue();
+        assertThat(moveMayOverwrite(VolumeLocation.State.MOVED, keptCopy(11))).isFalse();
+    }
+
+    @Test
+    void keptCopyWithUnknownModificationTimeCountsAsChanged() {
+        assertThat(moveMayOverwrite(VolumeLocation.State.MOVED, keptCopy(9).clearModifiedAt()))
+                .isFalse();
+    }
+
+    /** A user may have removed the engine's volume, and created another volume with the same name. */
+    @Test
+    void keptCopyWithoutMarkerCountsAsChanged() {
+        assertThat(moveMayOverwrite(VolumeLocation.State.MOVED, keptCopy(9).clearMarker()))
+                .isFalse();
+    }
+
+    @Test
+    void moveOverwritesItsOwnLeftoversWithoutTimes() {
+        assertThat(moveMayOverwrite(VolumeLocation.State.MOVED, VolumeData.newBuilder()))
+                .isTrue();
+        assertThat(moveMayOverwrite(
+                        VolumeLocation.State.INCOMPLETE, VolumeData.newBuilder().setExternal(true)))
+                .isTrue();
     }
 
     @Test

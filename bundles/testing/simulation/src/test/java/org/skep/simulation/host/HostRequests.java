@@ -1,21 +1,28 @@
 package org.skep.simulation.host;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.skep.agent.request.VolumeReporter;
 import org.skep.agent.task.TaskAttachments;
+import org.skep.agent.volume.ModificationTimes;
 import org.skep.api.SkepException;
 import org.skep.api.volume.VolumeDescription;
 import org.skep.control.server.NodeCall;
+import org.skep.protocol.Times;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.session.Inbox;
 import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.NodeRequestBroker;
+import org.skep.protocol.volume.VolumeData;
+import org.skep.protocol.volume.VolumeQuery;
+import org.skep.protocol.volume.VolumeReport;
 import org.skep.protocol.volume.VolumeTransfer;
 
 /** Answers the leader's requests to hosts at once. Data moves in memory, without rsync. */
@@ -59,6 +66,24 @@ public final class HostRequests implements NodeRequestBroker {
         return new Inbox<>();
     }
 
+    /** Measures only the modification times, because each size requires a process. */
+    private static VolumeReport report(TaskAttachments attachments, VolumeQuery query)
+            throws IOException, InterruptedException {
+        VolumeReport report = new VolumeReporter(attachments)
+                .report(query.toBuilder().clearMeasure().build());
+        VolumeReport.Builder measured = report.toBuilder();
+        for (Map.Entry<String, VolumeData> volume : report.getVolumesMap().entrySet()) {
+            VolumeData data = volume.getValue();
+            if (query.getMeasure() && !data.getDirectory().isEmpty()) {
+                Instant newest = ModificationTimes.newest(Path.of(data.getDirectory()));
+                measured.putVolumes(
+                        volume.getKey(),
+                        data.toBuilder().setModifiedAt(Times.timestamp(newest)).build());
+            }
+        }
+        return measured.build();
+    }
+
     private FromNode.Builder respond(Host host, ReachRequest request, MessageSink<FromNode> responses)
             throws IOException, InterruptedException {
         TaskAttachments attachments = host.agent.orElseThrow().attachments;
@@ -68,11 +93,7 @@ public final class HostRequests implements NodeRequestBroker {
             case IMAGE_PULL ->
                 response.getImagePullBuilder()
                         .setError(pull(host, request.getImagePull().getImage()));
-            case VOLUME_QUERY ->
-                response.setVolumeReport(new VolumeReporter(attachments)
-                        .report(request.getVolumeQuery().toBuilder()
-                                .clearMeasure()
-                                .build()));
+            case VOLUME_QUERY -> response.setVolumeReport(report(attachments, request.getVolumeQuery()));
             case VOLUME ->
                 response.getVolumeBuilder()
                         .addAllTaskIds(attachments.deleteVolumeIfUnused(

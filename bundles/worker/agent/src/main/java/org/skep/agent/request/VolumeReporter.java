@@ -3,14 +3,14 @@ package org.skep.agent.request;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.skep.agent.task.TaskAttachments;
 import org.skep.agent.volume.HelperProcess;
+import org.skep.agent.volume.ModificationTimes;
 import org.skep.api.SkepException;
 import org.skep.protocol.Times;
 import org.skep.protocol.volume.VolumeData;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /** Answers a manager's questions about the data of volumes. */
 public record VolumeReporter(TaskAttachments attachments) {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeReporter.class);
-    private static final Pattern DU_TOTAL = Pattern.compile("^(\\d+)\\s(?:(\\d+)\\s)?");
+    private static final Pattern DU_TOTAL = Pattern.compile("^(\\d+)\\s");
 
     public VolumeReport report(VolumeQuery query) throws InterruptedException {
         VolumeReport.Builder report = VolumeReport.newBuilder();
@@ -35,8 +35,7 @@ public record VolumeReporter(TaskAttachments attachments) {
                 if (query.getListUsers() && data.getExists()) {
                     addUsers(name, data);
                 }
-                // Only GNU du reports the modification time.
-                if (query.getMeasure() && data.getExists() && !measure(name, data, "--time", "--time-style=+%s")) {
+                if (query.getMeasure() && data.getExists()) {
                     measure(name, data);
                 }
                 report.putVolumes(name, data.build());
@@ -76,30 +75,29 @@ public record VolumeReporter(TaskAttachments attachments) {
         });
     }
 
-    private ProcessBuilder du(String name, String... flags) throws InterruptedException {
-        List<String> command = new ArrayList<>(List.of("du", "-sk"));
-        command.addAll(List.of(flags));
-        command.add(attachments.volumes().directory(name).toString());
-        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
+    /** Leaves the size or the modification time unset if the value is unknown. */
+    private void measure(String name, VolumeData.Builder data) throws InterruptedException {
+        try {
+            Path directory = attachments.volumes().directory(name).toRealPath();
+            diskUsage(directory).ifPresent(data::setSizeBytes);
+            data.setModifiedAt(Times.timestamp(ModificationTimes.newest(directory)));
+        } catch (IOException | SkepException e) {
+            LOG.debug("cannot measure volume {}: {}", name, e.getMessage());
+        }
     }
 
-    /** @return whether du printed a size */
-    private boolean measure(String name, VolumeData.Builder data, String... flags) throws InterruptedException {
-        try (HelperProcess du = new HelperProcess(du(name, flags))) {
+    /** Java reports only the length of a file, which includes the holes that a move preserves. */
+    private static OptionalLong diskUsage(Path directory) throws InterruptedException {
+        ProcessBuilder command =
+                new ProcessBuilder("du", "-sk", directory.toString()).redirectError(ProcessBuilder.Redirect.DISCARD);
+        try (HelperProcess du = new HelperProcess(command)) {
             // The status is ignored: du also fails if a task deletes a file meanwhile, and still prints the total.
             du.waitFor();
             Matcher total = DU_TOTAL.matcher(new String(du.output().readAllBytes(), StandardCharsets.UTF_8));
-            if (!total.find()) {
-                return false;
-            }
-            data.setSizeBytes(Long.parseLong(total.group(1)) << 10);
-            if (total.group(2) != null) {
-                data.setModifiedAt(Times.timestamp(Instant.ofEpochSecond(Long.parseLong(total.group(2)))));
-            }
-            return true;
-        } catch (IOException | SkepException e) {
-            LOG.debug("cannot measure volume {}: {}", name, e.getMessage());
-            return false;
+            return total.find() ? OptionalLong.of(Long.parseLong(total.group(1)) << 10) : OptionalLong.empty();
+        } catch (IOException e) {
+            LOG.debug("cannot run du for {}: {}", directory, e.getMessage());
+            return OptionalLong.empty();
         }
     }
 }
