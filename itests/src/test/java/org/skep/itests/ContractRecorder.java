@@ -22,7 +22,7 @@ class ContractRecorder {
     /** These values depend on the machine, on the time or on the version. */
     private static final Pattern VOLATILE = Pattern.compile(
             "(?i)(Bytes|CPUs?|Mem\\w*|Size|Percent|Pid|Ago|Since|Version|Index|Seconds|\\.time\\w*|Term|Lag|GitCommit|FeatureLevel"
-                    + "|Warnings(\\[])?|Bytes\\.one) = |second|minute|In progress|\\b[a-z0-9]{25}\\b");
+                    + "|Requests|Warnings(\\[])?|Bytes\\.one) = |second|minute|In progress|\\b[a-z0-9]{25}\\b");
 
     @Test
     void record() throws Exception {
