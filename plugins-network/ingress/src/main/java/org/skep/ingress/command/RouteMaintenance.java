@@ -1,6 +1,7 @@
 package org.skep.ingress.command;
 
 import java.util.Map;
+import java.util.Set;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -19,6 +20,7 @@ import org.skep.api.swarm.SwarmTransaction;
 import org.skep.ingress.route.LimitedRoutes;
 import org.skep.ingress.route.Maintenance;
 import org.skep.ingress.route.OlderNodes;
+import org.skep.ingress.route.RouteTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -70,10 +72,10 @@ public final class RouteMaintenance implements ShellCommand, Validatable {
     }
 
     private void change(SwarmTransaction tx, String target) {
-        if (!LimitedRoutes.targets(tx).contains(target)) {
+        String host = target.split("/", 2)[0];
+        if (!LimitedRoutes.targets(tx).contains(target) && !isDeclared(tx, host, target)) {
             throw RouteTargets.notFound(target);
         }
-        String host = target.split("/", 2)[0];
         if (!off) {
             OlderNodes.requireNone(tx, "maintenance pages");
             tx.put(
@@ -93,5 +95,14 @@ public final class RouteMaintenance implements ShellCommand, Validatable {
                     .forEach(other -> tx.delete(Maintenance.TYPE, Maintenance.nameOf(other)));
         }
         tx.event("maintenance", target, Map.of("state", off ? "off" : "on"));
+    }
+
+    /**
+     * The leader publishes a new route shortly after the service is stored. A limited user requires the published site,
+     * because only that site shows the routes of other users on the host name.
+     */
+    private static boolean isDeclared(SwarmTransaction tx, String host, String target) {
+        return !tx.scope().isLimited()
+                && Maintenance.targetsOf(RouteTable.sitesOf(tx, Set.of(host))).contains(target);
     }
 }

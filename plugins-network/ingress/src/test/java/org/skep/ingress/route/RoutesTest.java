@@ -459,7 +459,28 @@ class RoutesTest {
         assertThat(Maintenance.all(swarm.view())).isEmpty();
     }
 
+    @Test
+    void maintenancePageCanBeSetBeforeTheRouteIsPublished() throws InterruptedException {
+        try (TestSwarm delayed = new TestSwarm()) {
+            delayed.deploy(routed("web", "a.test:80"));
+
+            maintenance(delayed, "a.test");
+            assertThatThrownBy(() -> maintenance(delayed, "a.test/other")).hasMessageContaining("a.test/other");
+
+            delayed.start(new RouteController());
+            delayed.settle();
+            assertThat(Site.stored(delayed.view())).hasSize(1);
+            assertThat(Maintenance.all(delayed.view()))
+                    .extracting(Maintenance::target)
+                    .containsExactly("a.test");
+        }
+    }
+
     private void maintenance(String... arguments) throws InterruptedException {
+        maintenance(swarm, arguments);
+    }
+
+    private static void maintenance(TestSwarm swarm, String... arguments) throws InterruptedException {
         RouteMaintenance command = new RouteMaintenance(swarm.swarm());
         CommandLine.IFactory factory = new CommandLine.IFactory() {
             @Override
