@@ -19,7 +19,7 @@ import org.skep.api.volume.VolumeDescription;
 import org.skep.api.volume.VolumeDriver;
 
 /** Mounts exports of NFS servers for tasks, below {@code mounts/nfs} of the state directory. */
-@Component(property = "skep.driver=nfs")
+@Component(property = {"skep.driver=nfs", VolumeDriver.LOCAL_DATA + "=false"})
 public final class NfsVolumeDriver implements VolumeDriver, HostCheck {
 
     private static final Path MOUNT_TABLE = Path.of("/proc/self/mountinfo");

@@ -14,6 +14,7 @@ import org.skep.protocol.Annotations;
 import org.skep.protocol.Config;
 import org.skep.protocol.ConfigSpec;
 import org.skep.protocol.ContentVersion;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.Meta;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
@@ -69,7 +70,7 @@ final class EventMapper {
             meta = Optional.of(network.getMeta());
             describe(network.getSpec().getAnnotations());
             reportable |= differs(Network::getSpec, network);
-        } else if (object instanceof Volume volume) {
+        } else if (object instanceof Volume volume && HostPaths.isVolume(volume)) {
             meta = Optional.of(volume.getMeta());
             describe(volume.getSpec().getAnnotations());
             reportable |= differs(Volume::getSpec, volume);

@@ -13,7 +13,7 @@ import java.util.List;
 public final class FeatureLevel {
 
     /** The level of this version. The first release reports no level, which counts as 0. */
-    public static final int KNOWN = 4;
+    public static final int KNOWN = 5;
 
     /** The first level that has swarm users, and at which the leader authorizes calls. */
     public static final int ACCESS_CONTROL = 2;

@@ -17,6 +17,7 @@ public final class IngressNetwork {
                         .setDriverConfig(Driver.newBuilder().setName(DRIVER))
                         .setIngress(true))
                 .setSpansSwarm(true)
+                .setIsolation(Network.Isolation.ISOLATED)
                 .build();
     }
 }

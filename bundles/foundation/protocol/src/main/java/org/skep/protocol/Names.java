@@ -29,8 +29,11 @@ public final class Names {
         return network.getSpec().getAnnotations().getName();
     }
 
+    /** Returns the path for the record of a host path. */
     public static String of(Volume volume) {
-        return volume.getSpec().getAnnotations().getName();
+        return volume.hasHostPath()
+                ? volume.getHostPath().getPath()
+                : volume.getSpec().getAnnotations().getName();
     }
 
     public static String of(Secret secret) {

@@ -2,6 +2,8 @@ package org.skep.protocol;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeBackupStatus;
 import org.skep.protocol.volume.VolumeData;
@@ -51,14 +53,23 @@ public final class VolumeLocations {
         return (driver.getName().isEmpty() || driver.getName().equals(LOCAL_DRIVER)) && driver.getOptionsCount() == 0;
     }
 
-    /** Returns whether the volume's driver is a plug-in that has declared local data, and a task has used the volume. */
+    /** Returns whether the volume's driver is a plug-in with local data, and a task has used the volume. */
     public static boolean hasDriverData(Volume volume) {
-        return !isTracked(volume.getSpec().getDriver()) && volume.getLocationsCount() > 0;
+        return !isTracked(volume.getSpec().getDriver()) && !volume.hasHostPath() && volume.getLocationsCount() > 0;
     }
 
     /** Returns the policy in effect. Skep cannot move the data of a plug-in's driver. */
     public static RelocatePolicy policy(Volume volume) {
-        return hasDriverData(volume) ? RelocatePolicy.WAIT : volume.getSpec().getRelocate();
+        RelocatePolicy stored = volume.getSpec().getRelocate();
+        if (stored != RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED) {
+            return stored;
+        }
+        return isTracked(volume) || volume.hasHostPath() ? RelocatePolicy.COPY : RelocatePolicy.WAIT;
+    }
+
+    /** Returns a phrase such as {@code volume data} or {@code bind mount /srv/db}. */
+    public static String describe(Volume volume) {
+        return (volume.hasHostPath() ? "bind mount " : "volume ") + Names.of(volume);
     }
 
     /** Returns the locations whose data tasks use. */
@@ -66,17 +77,23 @@ public final class VolumeLocations {
         return inState(volume, VolumeLocation.State.CURRENT);
     }
 
-    /**
-     * Returns the copies that may have the data of one slot. If several nodes have current data, as after scaling down,
-     * that is the copy on the node of the slot's last task, or else a copy that a single slot has used.
-     */
-    public static List<VolumeLocation> candidates(Volume volume, String previousNodeId) {
-        if (isCurrentOn(volume, previousNodeId)) {
-            return find(volume, previousNodeId).stream().toList();
-        }
-        List<VolumeLocation> owned =
-                current(volume).stream().filter(copy -> !copy.getPerNode()).toList();
-        return owned.isEmpty() ? current(volume) : owned;
+    /** Returns the current locations, and the nodes on which a first task is about to start. */
+    public static List<VolumeLocation> inUse(Volume volume) {
+        return Stream.concat(
+                        current(volume).stream(),
+                        volume.getAssignmentsList().stream().filter(next -> !isCurrentOn(volume, next.getNodeId())))
+                .toList();
+    }
+
+    public static Optional<VolumeLocation> inUseOn(Volume volume, String nodeId) {
+        return inUse(volume).stream()
+                .filter(location -> location.getNodeId().equals(nodeId))
+                .findFirst();
+    }
+
+    /** Returns the locations that bind services to their nodes. */
+    public static List<VolumeLocation> records(Volume volume) {
+        return inUse(volume).stream().filter(location -> !location.getPerNode()).toList();
     }
 
     public static List<VolumeLocation> inState(Volume volume, VolumeLocation.State state) {
@@ -157,7 +174,8 @@ public final class VolumeLocations {
      * then no longer a duplicate of the current data.
      */
     public static Volume withoutCurrent(Volume volume) {
-        Volume.Builder changed = volume.toBuilder().clearRestored().clearUndecided();
+        Volume.Builder changed =
+                volume.toBuilder().clearRestored().clearUndecided().clearAssignments();
         changed.getLocationsBuilderList().stream()
                 .filter(location -> location.getState() != VolumeLocation.State.INCOMPLETE)
                 .forEach(location -> location.setState(VolumeLocation.State.OUTDATED));
@@ -168,6 +186,14 @@ public final class VolumeLocations {
     public static boolean isUnusable(VolumeLocation location) {
         VolumeData data = location.getData();
         return location.hasData() && (!data.getExists() || data.getMarker().hasOutdatedAt());
+    }
+
+    /** Describes a node's report on a volume in the terms of a host path. */
+    public static HostPathState state(VolumeData data) {
+        if (!data.getExists()) {
+            return HostPathState.PATH_MISSING;
+        }
+        return data.getHasContent() ? HostPathState.PATH_PRESENT : HostPathState.PATH_EMPTY;
     }
 
     /** Returns whether a move is queued or running. */
@@ -193,9 +219,11 @@ public final class VolumeLocations {
                 .build();
     }
 
-    /** Makes the node's data the only current data, which also ends the wait for a restore. */
+    /** Makes the node's data the only current data, which also ends the wait for a restore. The services follow. */
     public static Volume switchedTo(Volume volume, Node node, VolumeData data) {
-        return with(withoutCurrent(volume), location(node, VolumeLocation.State.CURRENT, data)).toBuilder()
+        VolumeLocation.Builder location = location(node, VolumeLocation.State.CURRENT, data).toBuilder();
+        records(volume).forEach(record -> location.putAllServices(record.getServicesMap()));
+        return with(withoutCurrent(volume), location.build()).toBuilder()
                 .setSearched(true)
                 .clearPendingRestore()
                 .build();

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.skep.api.swarm.Indexed;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.AwaitedSteps;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
@@ -65,7 +66,7 @@ public record Dependents(View view) {
     private static final TableIndex<Volume> VOLUME_STACKS =
             TableIndex.of(volume -> Names.stackOf(volume.getSpec().getAnnotations()).stream());
 
-    /** A reference to a volume, a network, a secret or a config. */
+    /** A reference to a volume, a host path, a network, a secret or a config. */
     public record Target(List<String> keys) {
 
         /** Also matches the templates whose fixed start fits the name. */
@@ -106,9 +107,9 @@ public record Dependents(View view) {
 
     private static Stream<String> volumes(Annotations service, TaskSpec task) {
         return task.getContainer().getMountsList().stream()
-                .filter(mount -> mount.getType() == Mount.Type.VOLUME)
+                .filter(mount -> mount.getType() == Mount.Type.VOLUME || mount.getType() == Mount.Type.BIND)
                 .map(mount -> TaskTemplates.fixedStart(service.getName(), mount.getSource()))
-                .map(start -> (start.complete() ? "volume/" : "template/") + start.text());
+                .map(start -> (start.complete() ? "volume/" : "template/") + HostPaths.normalize(start.text()));
     }
 
     /** Whether a task may still have a process that uses its networks, volumes and files. */

@@ -2,6 +2,8 @@ package org.skep.control;
 
 import static org.skep.control.LeaderStub.reference;
 
+import java.util.List;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.Volume;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.RemoveVolumeRequest;
@@ -21,5 +23,15 @@ public final class Volumes extends ObjectReader<Volume> {
     public void remove(String reference) {
         api.call(leader -> leader.removeVolume(
                 RemoveVolumeRequest.newBuilder().setReference(reference).build()));
+    }
+
+    @Override
+    public List<Volume> list() {
+        return listWithHostPaths().stream().filter(HostPaths::isVolume).toList();
+    }
+
+    /** Also returns the records of host paths. */
+    public List<Volume> listWithHostPaths() {
+        return super.list();
     }
 }

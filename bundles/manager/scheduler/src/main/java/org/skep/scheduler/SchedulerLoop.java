@@ -31,6 +31,7 @@ import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Reconciler;
 import org.skep.store.loop.Timers;
+import org.skep.store.migration.StateMigration;
 import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
 import org.skep.store.volume.DrainRules;
@@ -73,6 +74,13 @@ final class SchedulerLoop implements Reconciler {
 
     @Override
     public void resync(View view) throws InterruptedException {
+        if (StateMigration.isDue(view)) {
+            // No task may be placed by incomplete records while older managers keep the feature level low.
+            store.update(tx -> {
+                StateMigration.apply(tx);
+                return null;
+            });
+        }
         index = NodeIndex.of(view);
         heldTasks.clear();
         pendingTasks = new PendingTasks();
@@ -313,7 +321,7 @@ final class SchedulerLoop implements Reconciler {
     private String assignTasks(PendingGroup group, View view, TaskPlacer placer, SchedulingDecisions decisions) {
         try {
             TaskRequirements requirements = group.requirements(view);
-            volumes.place(group, requirements, index, failures, decisions)
+            volumes.place(group, requirements, index, failures, placer, decisions)
                     .forEach(task -> pendingTasks.remove(task.getId()));
             NodeSelector selector = placer.selector(group.groupKey(), requirements, group.first(), view);
             Deque<Task> replacements = new ArrayDeque<>();

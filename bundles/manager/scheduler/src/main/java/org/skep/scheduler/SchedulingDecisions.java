@@ -2,32 +2,31 @@ package org.skep.scheduler;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
-import org.skep.protocol.Volume;
 import org.skep.scheduler.volume.DataPlacement;
+import org.skep.scheduler.volume.RecordEdits;
 import org.skep.store.Store;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
 import org.skep.store.placement.PlacementNode;
 import org.skep.store.volume.DrainRules;
-import org.skep.store.volume.VolumeUse;
 
 /** Collects the decisions of one scheduling pass and commits them. */
 final class SchedulingDecisions {
 
+    private record Decision(Optional<Task> task, RecordEdits edits) {}
+
     private final Store store;
     private final Instant now;
-    private final List<Task> decided = new ArrayList<>();
+    private final List<Decision> decided = new ArrayList<>();
     private final List<Task> dropped = new ArrayList<>();
-    private final Map<String, List<Volume>> volumesByTaskId = new HashMap<>();
 
     SchedulingDecisions(Store store, Instant now) {
         this.store = store;
@@ -36,6 +35,11 @@ final class SchedulingDecisions {
 
     /** @return the task as it will be stored */
     Task assign(Task task, PlacementNode node) {
+        return assign(task, node, assigned -> new DataPlacement.Assignment(assigned, RecordEdits.NONE));
+    }
+
+    /** Drops the assignment if the records of the task's sources have changed when the assignment is written. */
+    Task assign(Task task, PlacementNode node, Function<Task, DataPlacement.Assignment> withSources) {
         Task assigned = task.toBuilder()
                 .setNodeId(node.nodeId())
                 .clearAssignedGenericResources()
@@ -43,13 +47,13 @@ final class SchedulingDecisions {
                         task.getSpec().getResources().getReservations().getGenericList()))
                 .setStatus(status(TaskState.ASSIGNED, "scheduler assigned task to node", ""))
                 .build();
-        decided.add(assigned);
-        return assigned;
+        DataPlacement.Assignment assignment = withSources.apply(assigned);
+        decided.add(new Decision(Optional.of(assignment.task()), assignment.edits()));
+        return assignment.task();
     }
 
-    /** Drops an assignment of the task if its volumes differ from those in the view when the assignment is written. */
-    void requireUnchangedVolumes(Task task, View view) {
-        volumesByTaskId.put(task.getId(), new VolumeUse(view).volumes(task));
+    void edit(RecordEdits edits) {
+        decided.add(new Decision(Optional.empty(), edits));
     }
 
     /** @param blockingTask the task that must stop first, if nothing else prevents scheduling */
@@ -94,7 +98,7 @@ final class SchedulingDecisions {
     }
 
     private void decide(Task task, TaskStatus status) {
-        decided.add(task.toBuilder().setStatus(status).build());
+        decided.add(new Decision(Optional.of(task.toBuilder().setStatus(status).build()), RecordEdits.NONE));
     }
 
     private TaskStatus status(TaskState state, String message, String error) {
@@ -113,19 +117,19 @@ final class SchedulingDecisions {
      *     changes from the store as usual.
      */
     List<Task> commit() throws InterruptedException {
-        Batches.update(store, decided, this::write);
+        Batches.update(
+                store, decided, decision -> 1 + decision.edits().after().size(), (tx, decision) -> decision.task()
+                        .ifPresentOrElse(task -> write(tx, task, decision.edits()), () -> decision.edits()
+                                .tryApply(tx)));
         return dropped;
     }
 
-    private void write(Transaction tx, Task decision) {
+    private void write(Transaction tx, Task decision, RecordEdits edits) {
         boolean assigned = decision.getStatus().getState() == TaskState.ASSIGNED;
         Task current = tx.tasks().get(decision.getId()).orElse(null);
         if (current == null
                 || current.getStatus().getState() != TaskState.PENDING
-                || assigned
-                        && !(PlacementNode.active(current)
-                                && canTake(tx, decision)
-                                && hasUnchangedVolumes(tx, decision))) {
+                || assigned && !(PlacementNode.active(current) && canTake(tx, decision) && edits.tryApply(tx))) {
             if (assigned) {
                 dropped.add(decision);
             }
@@ -133,23 +137,7 @@ final class SchedulingDecisions {
         }
         boolean unchanged =
                 current.getMeta().getVersion().equals(decision.getMeta().getVersion());
-        Task task = unchanged ? decision : rebase(decision, current);
-        tx.update(
-                assigned && volumesByTaskId.containsKey(task.getId())
-                        ? task.toBuilder()
-                                .setVolumeWarning(DataPlacement.warning(task, tx))
-                                .addAllRequiredVolumes(DataPlacement.requiredVolumes(task, tx))
-                                .build()
-                        : task);
-    }
-
-    private boolean hasUnchangedVolumes(View view, Task task) {
-        for (Volume seen : volumesByTaskId.getOrDefault(task.getId(), List.of())) {
-            if (!view.volumes().get(seen.getId()).equals(Optional.of(seen))) {
-                return false;
-            }
-        }
-        return true;
+        tx.update(unchanged ? decision : rebase(decision, current));
     }
 
     /** Applies the decision to a task whose other fields have changed meanwhile. */
@@ -159,6 +147,9 @@ final class SchedulingDecisions {
                 .clearAssignedGenericResources()
                 .addAllAssignedGenericResources(decision.getAssignedGenericResourcesList())
                 .setStatus(decision.getStatus())
+                .setVolumeWarning(decision.getVolumeWarning())
+                .addAllRequiredVolumes(decision.getRequiredVolumesList())
+                .putAllExpectedDirectories(decision.getExpectedDirectoriesMap())
                 .build();
     }
 

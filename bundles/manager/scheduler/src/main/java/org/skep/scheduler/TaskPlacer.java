@@ -3,6 +3,7 @@ package org.skep.scheduler;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.skep.protocol.Task;
 import org.skep.scheduler.index.NodeIndex;
@@ -48,9 +49,37 @@ final class TaskPlacer {
                                     && NodeFilter.acceptsIfAvailable(node, requirements))
                     .orElse(null);
         }
-        StrategyAdapter strategy = strategies
+        NodeScorer scorer = scorer(requirements, first, view);
+        return requirements.spreadLabels().isEmpty()
+                ? new BestNodeSelector(
+                        requirements,
+                        scorer,
+                        new NodeIterator(index.pool(requirements, strategy(requirements)), scorer))
+                : SpreadTree.create(index.all(), requirements.spreadLabels(), requirements, scorer);
+    }
+
+    /** Returns the best of the nodes that the rules for data permit. */
+    PlacementNode choose(List<PlacementNode> nodes, TaskRequirements requirements, Task task, View view) {
+        // A node whose room the previous task still holds is the only node in the list.
+        return nodes.size() == 1
+                ? nodes.get(0)
+                : Objects.requireNonNullElse(
+                        SpreadTree.create(
+                                        nodes,
+                                        requirements.spreadLabels(),
+                                        requirements,
+                                        scorer(requirements, task, view))
+                                .next(),
+                        nodes.get(0));
+    }
+
+    private StrategyAdapter strategy(TaskRequirements requirements) {
+        return strategies
                 .find(requirements.strategy())
                 .orElseThrow(() -> StrategyException.missing(requirements.strategy()));
+    }
+
+    private NodeScorer scorer(TaskRequirements requirements, Task first, View view) {
         Map<PlacementNode, Integer> avoided = faultyNodes(requirements);
         if (first != null) {
             new ImageAffinity(view, index)
@@ -64,11 +93,7 @@ final class TaskPlacer {
                     .nodesWithoutImage(first, failedPulls)
                     .forEach(node -> avoided.merge(node, 1, Integer::sum));
         }
-        NodeScorer scorer = new NodeScorer(strategy, requirements.serviceId(), avoided);
-        return requirements.spreadLabels().isEmpty()
-                ? new BestNodeSelector(
-                        requirements, scorer, new NodeIterator(index.pool(requirements, strategy), scorer))
-                : SpreadTree.create(index.all(), requirements.spreadLabels(), requirements, scorer);
+        return new NodeScorer(strategy(requirements), requirements.serviceId(), avoided);
     }
 
     private Map<PlacementNode, Integer> faultyNodes(TaskRequirements requirements) {

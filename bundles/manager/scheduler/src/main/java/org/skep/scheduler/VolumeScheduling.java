@@ -17,17 +17,17 @@ import org.skep.scheduler.volume.DataPlacement;
 import org.skep.scheduler.volume.DrainMoves;
 import org.skep.scheduler.volume.MountSearches;
 import org.skep.scheduler.volume.PreviousWriters;
-import org.skep.scheduler.volume.SourcePlacement;
 import org.skep.scheduler.volume.VolumeRecorder;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Loop.Timer;
 import org.skep.store.loop.Timers;
+import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
-import org.skep.store.volume.MountSources;
+import org.skep.store.volume.Sources;
 import org.skep.store.volume.VolumeUse;
 
-/** The scheduler's work for tasks with named volumes or bind mounts. Other tasks cost nothing here. */
+/** The scheduler's work for tasks with volumes or bind mounts. */
 final class VolumeScheduling {
     private final Store store;
     private final VolumeRecorder recorder;
@@ -35,6 +35,9 @@ final class VolumeScheduling {
 
     /** Pending tasks that wait for their data. Each has its own reason, so they are not in a {@link PendingGroup}. */
     private final Set<String> waitingTaskIds = new LinkedHashSet<>();
+
+    /** Null until a pass places a task with data. */
+    private DataPlacement placement;
 
     private boolean retryWaiting;
     private boolean planDrains = true;
@@ -54,7 +57,10 @@ final class VolumeScheduling {
 
     static boolean hasData(Task task, View view) {
         return !VolumeUse.mounts(task.getSpec()).isEmpty()
-                || new MountSources(view).of(task).stream().anyMatch(source -> !source.isSystemPath());
+                || !new Sources(view).of(task).isEmpty()
+                || task.getNodeId().isEmpty()
+                        && view.tasks().inSlot(task.getServiceId(), task.getSlot()).stream()
+                                .anyMatch(Sources::hasAnonymousData);
     }
 
     VolumeRecorder recorder() {
@@ -75,6 +81,7 @@ final class VolumeScheduling {
     /** @param after null if the volume was removed */
     void volumeChanged(Volume after) {
         retryWaiting = true;
+        searches.forgetResults();
         planDrains |= after != null && after.getLocationsCount() > 0;
     }
 
@@ -85,6 +92,7 @@ final class VolumeScheduling {
      */
     void beforePass(Instant now, Consumer<Task> requeue) throws InterruptedException {
         searches.beginPass(now);
+        placement = null;
         recorder.commit();
         if (retryWaiting) {
             retryWaiting = false;
@@ -95,6 +103,7 @@ final class VolumeScheduling {
 
     /** @param schedule runs a scheduling pass */
     void afterPass(NodeIndex index, Timers timers, Timers.Step schedule) throws InterruptedException {
+        placement = null;
         if (planDrains) {
             planDrains(index, timers, schedule);
         }
@@ -134,18 +143,19 @@ final class VolumeScheduling {
             TaskRequirements requirements,
             NodeIndex index,
             RecentFailures failures,
+            TaskPlacer placer,
             SchedulingDecisions decisions) {
-        if (!hasData(group.first(), store.view())) {
-            return List.of();
-        }
         // Unlike the view of the pass, this view includes what the recorder has just written.
         View view = store.view();
-        DataPlacement placement = new DataPlacement(view, index, failures);
-        SourcePlacement sources = new SourcePlacement(view, index, failures, searches);
         PreviousWriters writers = new PreviousWriters(view);
         List<Task> handled = new ArrayList<>();
         for (Task task : group.all()) {
-            decisions.requireUnchangedVolumes(task, view);
+            if (!hasData(task, view)) {
+                continue;
+            }
+            if (placement == null) {
+                placement = new DataPlacement(view, index, failures, searches, decisions::edit);
+            }
             Optional<Task> writer = writers.find(task);
             if (writer.isPresent()) {
                 handled.add(task);
@@ -154,13 +164,19 @@ final class VolumeScheduling {
                         task, "task " + TaskNames.of(writer.get()) + " still writes to the task's data", writer);
                 continue;
             }
-            DataPlacement.Decision decision = sources.decide(task, requirements, placement.decide(task, requirements));
-            if (decision instanceof DataPlacement.Anywhere) {
+            DataPlacement.Decision decision = placement.decide(task, requirements);
+            boolean isUnsuitable = group.groupKey().isPinned()
+                    && !(decision instanceof DataPlacement.Held)
+                    && placer.selector(group.groupKey(), requirements, task, view)
+                                    .next()
+                            == null;
+            if (decision instanceof DataPlacement.Anywhere || isUnsuitable) {
                 continue;
             }
             handled.add(task);
-            if (decision instanceof DataPlacement.OnNode chosen) {
-                index.put(decisions.assign(task, chosen.node()));
+            if (decision instanceof DataPlacement.Among permitted) {
+                PlacementNode node = placer.choose(permitted.nodes(), requirements, task, view);
+                index.put(decisions.assign(task, node, assigned -> placement.assign(assigned, permitted.check())));
                 continue;
             }
             waitingTaskIds.add(task.getId());

@@ -29,6 +29,7 @@ import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.backup.Inventory;
+import org.skep.store.volume.SourceRecords;
 import org.skep.store.volume.UnverifiedVolumes;
 import org.skep.store.volume.VolumeLease;
 
@@ -81,6 +82,9 @@ public final class BackupOperations implements ControlMethods {
 
     /** Without a location, a task would start on an empty volume if the node with the data cannot be searched. */
     private static void restoreLocations(Transaction tx, Volume saved) {
+        if (saved.hasHostPath() && tx.volumes().get(saved.getId()).isEmpty()) {
+            SourceRecords.store(tx, saved);
+        }
         tx.volumes()
                 .named(Names.of(saved))
                 .filter(volume -> volume.getLocationsCount() == 0 && saved.getLocationsCount() > 0)

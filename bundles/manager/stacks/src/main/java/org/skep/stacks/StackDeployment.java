@@ -58,7 +58,6 @@ import org.skep.store.JobVersions;
 import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.placement.ServiceReplacement;
-import org.skep.store.volume.MountRecords;
 
 /** Creates and updates the objects of a stack within one transaction. */
 public final class StackDeployment {
@@ -119,10 +118,7 @@ public final class StackDeployment {
             changes.replaceAll(this::withRevertWarning);
         }
         deployServices(spec.getServicesList(), mode);
-        MountRecords.inherit(tx, before, members.services());
-        Stream<String> leftDirectories = before.stream().flatMap(old -> tx.services().named(Names.of(old)).stream()
-                .flatMap(service -> new MountRecords(tx).leavingWarnings(old.getSpec(), service)));
-        Stream.concat(ServiceReplacement.secondWriterWarnings(tx, before, spec.getServicesList()), leftDirectories)
+        ServiceReplacement.secondWriterWarnings(tx, before, spec.getServicesList())
                 .forEach(text ->
                         addChange(StackChange.newBuilder().setWarning(text).build()));
         pruner.pruneUnused(removed);

@@ -16,6 +16,7 @@ import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.service.RollbackTarget;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.ConfigSpec;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.Names;
 import org.skep.protocol.SecretSpec;
@@ -85,7 +86,7 @@ final class StackObjects {
                         .forEach(network -> stack.addNetworks(network.getSpec()));
         (members.isWholeSwarm() ? view.volumes().all() : members.volumes())
                 .stream()
-                        .filter(volume -> !volume.getPendingDelete())
+                        .filter(volume -> HostPaths.isVolume(volume) && !volume.getPendingDelete())
                         .map(Volume::getSpec)
                         .forEach(stack::addVolumes);
         newest(ContentKind.SECRET, members).forEach(secret -> stack.addSecrets(secret.getSpec()));

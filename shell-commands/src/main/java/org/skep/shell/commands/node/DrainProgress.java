@@ -14,6 +14,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.command.StillRunning;
 import org.skep.control.Control;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
@@ -101,7 +102,7 @@ record DrainProgress(Control control, InstantSource clock, Session session) {
 
     private State read(Node node, String name, List<Task> tasks) {
         List<Task> remaining = remainingTasks(node.getId());
-        List<Volume> volumes = control.volumes().list();
+        List<Volume> volumes = control.volumes().listWithHostPaths();
         List<Volume> moving = volumes.stream()
                 .filter(volume -> (VolumeLocations.isMoving(volume) || awaitsRetry(volume.getMove()))
                         && volume.getMove().getFromNodeId().equals(node.getId()))
@@ -186,7 +187,7 @@ record DrainProgress(Control control, InstantSource clock, Session session) {
                 .filter(volume -> volume.getMove().getDrain()
                         && volume.getMove().getFromNodeId().equals(id)
                         && !volume.getMove().getError().isEmpty())
-                .map(volume -> "volume " + Names.of(volume) + " cannot move: "
+                .map(volume -> VolumeLocations.describe(volume) + " cannot move: "
                         + volume.getMove().getError())
                 .collect(Collectors.joining("; "));
         if (!failures.isEmpty()) {
@@ -200,8 +201,11 @@ record DrainProgress(Control control, InstantSource clock, Session session) {
     private void warnAboutData(String id, String name, List<Volume> volumes) {
         volumes.stream()
                 .filter(volume -> VolumeLocations.isCurrentOn(volume, id) && !VolumeLocations.hasEngineDriver(volume))
+                .filter(volume -> HostPaths.isVolume(volume)
+                        || VolumeLocations.records(volume).stream()
+                                .anyMatch(record -> record.getNodeId().equals(id)))
                 .forEach(volume -> session.err()
-                        .println("WARNING! Node " + name + " still has data of volume " + Names.of(volume)
+                        .println("WARNING! Node " + name + " still has data of " + VolumeLocations.describe(volume)
                                 + (volume.getMove().getDrain()
                                                 && !volume.getMove().getError().isEmpty()
                                         ? ": " + volume.getMove().getError()

@@ -29,7 +29,6 @@ import org.skep.protocol.ReplicatedService;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskSpec;
-import org.skep.protocol.placement.BindMounts;
 import org.skep.shell.commands.ObjectLookup;
 import org.skep.shell.commands.completion.ImageNames;
 import org.skep.shell.commands.completion.StrategyNames;
@@ -148,8 +147,7 @@ public final class ServiceCreate implements ShellCommand, DynamicFlags, Validata
                 listeners, List.of(spec), session, () -> control.services().create(spec, Requesters.of(session)));
         LocalNetworkWarning.warn(service, control, session);
         serviceOptions.warnings(service.getSpec()).forEach(line -> session.err().println("warning: " + line));
-        BindMounts.warnings(ServiceSpec.getDefaultInstance(), service.getSpec())
-                .forEach(line -> session.err().println("warning: " + line));
+
         session.err().flush();
         return waitOptions.printAndWait(
                 service.getId(), new ServiceConvergence(control, clock, session), service, Goal.CHANGED);

@@ -12,7 +12,6 @@ import org.skep.api.command.Session;
 import org.skep.control.Stacks;
 import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.ServiceSpec;
-import org.skep.protocol.placement.BindMounts;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.shell.commands.field.SpecChanges;
@@ -92,9 +91,7 @@ public final class StackChanges {
 
     public static void printWarnings(List<StackChange> changes, Session session) {
         changes.stream()
-                .flatMap(change -> Stream.concat(
-                        Stream.of(change.getWarning(), jobWarning(change), modeWarning(change)),
-                        BindMounts.warnings(change.getBefore(), change.getAfter())))
+                .flatMap(change -> Stream.of(change.getWarning(), jobWarning(change), modeWarning(change)))
                 .filter(warning -> !warning.isEmpty())
                 .forEach(warning -> session.err().println("WARNING! " + warning));
     }

@@ -21,6 +21,7 @@ import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.shell.commands.completion.BackupTargetNames;
 import org.skep.shell.commands.completion.NodeNames;
+import org.skep.shell.commands.completion.ServiceNames;
 import org.skep.shell.commands.completion.VolumeNames;
 import org.skep.shell.commands.feature.RetentionOptions;
 import org.skep.shell.commands.value.DurationConverter;
@@ -37,7 +38,10 @@ import picocli.CommandLine.Spec;
 @Needs(Permission.MANAGE_VOLUMES)
 @Command(name = "update", description = "Update a volume")
 public final class VolumeUpdate implements ShellCommand, Validatable {
-    @Parameters(paramLabel = "VOLUME", description = "Volume name", completionCandidates = VolumeNames.class)
+    @Parameters(
+            paramLabel = "VOLUME",
+            description = "Volume name, or host path of a bind mount",
+            completionCandidates = VolumeNames.class)
     private String reference;
 
     @Option(
@@ -58,6 +62,13 @@ public final class VolumeUpdate implements ShellCommand, Validatable {
             completionCandidates = NodeNames.class,
             description = "Use the data that this node has, and restart the tasks there")
     private String node;
+
+    @Option(
+            names = "--service",
+            paramLabel = "SERVICE",
+            completionCandidates = ServiceNames.class,
+            description = "Apply --use-node or --start-empty only to this service's own data")
+    private String service;
 
     @Option(
             names = "--backup-target",
@@ -111,6 +122,9 @@ public final class VolumeUpdate implements ShellCommand, Validatable {
         if (startEmpty && node != null) {
             throw new ParameterException(command.commandLine(), "--start-empty conflicts with --use-node");
         }
+        if (service != null && !startEmpty && node == null) {
+            throw new ParameterException(command.commandLine(), "--service requires --use-node or --start-empty");
+        }
         if (!changesPlacement() && !backupSettings().isSet()) {
             throw new ParameterException(
                     command.commandLine(), "specify --relocate, --start-empty, --use-node or a --backup flag");
@@ -132,6 +146,7 @@ public final class VolumeUpdate implements ShellCommand, Validatable {
         UpdateVolumeRequest.Builder request = UpdateVolumeRequest.newBuilder().setReference(reference);
         Optional.ofNullable(relocate).ifPresent(request::setRelocate);
         Optional.ofNullable(node).ifPresent(request::setUseNode);
+        Optional.ofNullable(service).ifPresent(request::setService);
         if (startEmpty) {
             request.setStartEmpty(true);
         }

@@ -38,7 +38,9 @@ public final class CoverageCheck implements SwarmCheck {
                         .filter(LossReport.Line::lacksBackup)
                         .map(LossReport.Line::data)
                         .toList();
-        if (data.isEmpty() || state.services().size() + state.volumes().size() == 0) {
+        if (data.isEmpty()
+                || state.services().size() == 0
+                        && new DataInventory(state).volumes().findAny().isEmpty()) {
             return List.of();
         }
         return List.of(

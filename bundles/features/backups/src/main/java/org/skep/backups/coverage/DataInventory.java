@@ -16,6 +16,7 @@ import org.skep.api.runtime.SwarmImageName;
 import org.skep.api.swarm.NodeQueries;
 import org.skep.backups.node.AnonymousMounts;
 import org.skep.protocol.ContainerSpec;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Service;
@@ -26,6 +27,7 @@ import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.store.View;
 import org.skep.store.volume.MountKind;
+import org.skep.store.volume.Sources;
 import org.skep.store.volume.VolumeUse;
 
 /** Finds the data of a swarm that a backup includes, and the data that a backup cannot include. */
@@ -38,7 +40,7 @@ public record DataInventory(View view) {
 
     public Stream<Volume> volumes() {
         return view.volumes().all().stream()
-                .filter(volume -> !volume.getPendingDelete())
+                .filter(volume -> HostPaths.isVolume(volume) && !volume.getPendingDelete())
                 .sorted(Comparator.comparing(Names::of));
     }
 
@@ -73,7 +75,7 @@ public record DataInventory(View view) {
 
     /** A restored service also needs the files that its tasks only read. */
     private boolean hasData(Mount mount) {
-        return new VolumeUse(view)
+        return new Sources(view)
                         .classify(
                                 Task.getDefaultInstance(),
                                 mount.toBuilder().clearReadonly().build())

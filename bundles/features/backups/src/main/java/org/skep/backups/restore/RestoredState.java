@@ -177,9 +177,14 @@ public record RestoredState(BackupContent backup) {
         return changed.build();
     }
 
+    /** The record of a host path stays, so that its tasks wait until a host has the files. */
     private Volume withoutData(Volume volume, boolean rehearsal) {
+        if (volume.hasHostPath()) {
+            return volume;
+        }
         Volume.Builder changed = volume.toBuilder()
                 .clearLocations()
+                .clearAssignments()
                 .clearPublishStatus()
                 .clearPendingRestore()
                 .clearRestored()
@@ -203,7 +208,7 @@ public record RestoredState(BackupContent backup) {
                         || object.getPluginResource().getKind().equals(StackSource.RESOURCE_KIND)
                                 && object.getPluginResource().getName().equals(stack))
                 .map(object -> {
-                    if (!object.hasVolume()) {
+                    if (!object.hasVolume() || object.getVolume().hasHostPath()) {
                         return object;
                     }
                     Volume volume = object.getVolume();

@@ -37,6 +37,11 @@ public interface RuntimeVolumes {
         return SharedPaths.identify(path);
     }
 
+    /** Returns the identity of a path on the engine's host. */
+    default PathIdentity describePath(Path path) {
+        return PathIdentity.of(path);
+    }
+
     /** Returns the names of the runtime's volume drivers. */
     List<String> drivers() throws InterruptedException;
 

@@ -16,14 +16,18 @@ public final class SharedPaths {
 
     private SharedPaths() {}
 
-    /** Returns {@link #NETWORK}, or an ID that is the same only for the nodes of one machine; empty if unknown. */
+    /**
+     * Returns {@link #NETWORK}, or an ID that is the same only for the nodes of one machine; empty if unknown. A missing
+     * path has the ID of the nearest parent that exists.
+     */
     public static String identify(Path path) {
+        Path existing = PathIdentity.nearestExisting(path);
         try {
-            return NETWORK_TYPES.matcher(Files.getFileStore(path).type()).matches()
+            return NETWORK_TYPES.matcher(Files.getFileStore(existing).type()).matches()
                     ? NETWORK
                     : Files.readAllLines(Path.of("/proc/sys/kernel/random/boot_id"))
                                     .get(0)
-                            + Files.readAttributes(path, BasicFileAttributes.class)
+                            + Files.readAttributes(existing, BasicFileAttributes.class)
                                     .fileKey();
         } catch (IOException e) {
             return "";

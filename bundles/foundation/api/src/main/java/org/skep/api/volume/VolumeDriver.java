@@ -12,9 +12,9 @@ import java.util.Optional;
 public interface VolumeDriver {
 
     /**
-     * An optional service property: {@code true} if a volume's data is only on the node that mounted the volume. The
-     * swarm then records that node, and keeps the volume's tasks with the data. Skep does not move or back up such
-     * data.
+     * An optional service property: {@code false} if all nodes reach the same data, or if the data is temporary. By
+     * default, the swarm records the node that has mounted a volume, and keeps the volume's tasks on that node. Skep does
+     * not move or back up such data.
      */
     String LOCAL_DATA = "skep.data.local";
 

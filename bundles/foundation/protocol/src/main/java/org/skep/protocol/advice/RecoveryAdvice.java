@@ -12,11 +12,19 @@ import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.value.HumanDurations;
+import org.skep.protocol.value.ShellWords;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeLocation;
 
-/** The third rule for data: advice names the safest way first. Lists the options for a volume with lost data. */
-public record RecoveryAdvice(Volume volume) {
+/**
+ * Lists the options for a source with lost data, the safest first.
+ *
+ * @param serviceFlag selects the record of one service in {@code volume update}; empty for all services
+ */
+public record RecoveryAdvice(Volume volume, String serviceFlag) {
+    public RecoveryAdvice(Volume volume) {
+        this(volume, "");
+    }
 
     /** Returns all options, the safest first. The text is stored with tasks, so it has no relative time. */
     public String all() {
@@ -59,15 +67,35 @@ public record RecoveryAdvice(Volume volume) {
                         || copy.getState() == VolumeLocation.State.MOVED)
                 .reduce((older, newer) -> newer)
                 .map(VolumeLocations::nodeName)
-                .map(node -> "to use the other data on node " + node + ", run \"volume update " + name()
+                .map(node -> "to use the other data on node " + node + ", run \"volume update " + name() + serviceFlag
                         + " --use-node " + node + "\"");
     }
 
     public String startEmpty() {
-        return "to start without the data, run \"volume update " + name() + " --start-empty\"";
+        return "to start without the data, run \"volume update " + name() + serviceFlag + " --start-empty\"";
+    }
+
+    public String alwaysStartEmpty() {
+        return "if tasks do not need the data, run \"volume update " + name() + " --relocate empty\"";
+    }
+
+    public String useNode() {
+        return "\"volume update " + name() + serviceFlag + " --use-node NODE\"";
+    }
+
+    public String copyPath() {
+        return "scale its services to 0, copy the path to another node, and run " + useNode();
+    }
+
+    /** Returns how the data gets to another node; empty for the data of a plug-in. */
+    public Optional<String> move() {
+        return volume.hasHostPath()
+                ? Optional.of(copyPath())
+                : Optional.of("run \"volume move " + name() + " --to NODE\"")
+                        .filter(any -> VolumeLocations.isTracked(volume));
     }
 
     private String name() {
-        return Names.of(volume);
+        return ShellWords.quote(Names.of(volume));
     }
 }

@@ -45,4 +45,9 @@ public final class ShellWords {
         }
         return words;
     }
+
+    /** Returns the text as one word of a command line. */
+    public static String quote(String text) {
+        return text.matches("[\\w@%+=:,./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
 }

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.protocol.Cluster;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.extension.PluginResources;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.store.View;
@@ -46,7 +47,9 @@ public record Backup(Instant madeAt, String madeBy, String version, View objects
                         Map.entry("node", objects.nodes().size()),
                         Map.entry("service", objects.services().size()),
                         Map.entry("network", objects.networks().size()),
-                        Map.entry("volume", objects.volumes().size()),
+                        Map.entry("volume", (int) objects.volumes().all().stream()
+                                .filter(HostPaths::isVolume)
+                                .count()),
                         Map.entry("secret", secrets),
                         Map.entry("config", configs),
                         Map.entry("plugin resource", resources))

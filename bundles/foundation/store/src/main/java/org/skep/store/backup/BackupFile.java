@@ -25,6 +25,9 @@ import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Times;
 import org.skep.protocol.store.BackupHeader;
 import org.skep.protocol.store.ObjectChange;
+import org.skep.store.View;
+import org.skep.store.internal.StoreState;
+import org.skep.store.migration.StateMigration;
 
 /**
  * Encrypts and decrypts backup files with a passphrase. Numbers are big-endian. The columns are offset and length:
@@ -137,7 +140,7 @@ public final class BackupFile {
                     .isPresent()) {
                 throw tooNew(name);
             }
-            return backup;
+            return migrate(backup);
         } catch (AEADBadTagException e) {
             throw SkepException.user("WRONG_PASSPHRASE", "wrong passphrase for " + name, "");
         } catch (GeneralSecurityException | IOException e) {
@@ -145,6 +148,11 @@ public final class BackupFile {
         } catch (IllegalArgumentException e) {
             throw tooNew(name);
         }
+    }
+
+    private static Backup migrate(Backup backup) {
+        View objects = ((StoreState) backup.objects()).with(StateMigration::complete);
+        return new Backup(backup.madeAt(), backup.madeBy(), backup.version(), objects);
     }
 
     private static boolean hasNewerFeatureLevel(Cluster cluster) {

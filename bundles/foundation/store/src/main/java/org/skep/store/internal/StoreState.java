@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.skep.protocol.Meta;
 import org.skep.protocol.Times;
@@ -66,6 +67,13 @@ public record StoreState(long index, long base, String proposer, long sequence, 
                 .map(meta -> Times.instant(meta.getUpdatedAt()))
                 .max(Comparator.naturalOrder())
                 .orElse(Instant.EPOCH);
+    }
+
+    /** Returns this state with changes that no log contains. */
+    public StoreState with(Consumer<Transaction> changes) {
+        PendingTransaction changed = new PendingTransaction(tables, index + 1, Times.timestamp(lastChange()));
+        changes.accept(changed);
+        return new StoreState(0, 0, "", 0, changed.tables());
     }
 
     /** Returns a transaction that is never committed, for dry runs. */

@@ -8,10 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.skep.api.ErrorCodes;
-import org.skep.api.SkepException;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
@@ -27,10 +26,9 @@ import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
-import org.skep.store.internal.StoreState;
 import org.skep.store.volume.DrainRules;
-import org.skep.store.volume.MountSource;
-import org.skep.store.volume.MountSources;
+import org.skep.store.volume.Source;
+import org.skep.store.volume.Sources;
 import org.skep.store.volume.VolumeUse;
 
 /** Drains a node in a copy of the state, with the drain's own checks, and assumes that images and programs work. */
@@ -50,17 +48,17 @@ public final class DrainPlan {
 
     /** @param broker finds the sources of mounts; empty on a manager that may not be the leader */
     public DrainPlan(View view, Optional<NodeRequestBroker> broker, Node node, boolean moveVolumes) {
-        state = ((StoreState) view).copy();
+        state = Drafts.of(view);
         nodeId = node.getId();
         Node.Builder drained = node.toBuilder();
         drained.getSpecBuilder().setAvailability(NodeSpec.Availability.DRAIN).setKeepVolumes(!moveVolumes);
         state.update(drained.build());
         search = broker.map(requests -> new MountSearch(
                 requests,
-                view,
+                view.nodes().all(),
                 view.tasks().onNode(nodeId).stream()
                         .filter(ReplacementNodes::stays)
-                        .flatMap(task -> new MountSources(view).required(task).stream())
+                        .flatMap(task -> SourceCheck.names(view, task).stream())
                         .collect(Collectors.toSet()),
                 now));
         check = new ReplacementNodes(state, search);
@@ -78,7 +76,7 @@ public final class DrainPlan {
 
     /** Returns a line for each service that is interrupted or blocks the drain, sorted by name. */
     public List<String> run() {
-        search.ifPresent(DrainPlan::await);
+        search.ifPresent(MountSearch::await);
         List<Service> services = unvisited.keySet().stream()
                 .flatMap(id -> state.services().get(id).stream())
                 .sorted(Comparator.comparing(Names::of))
@@ -97,15 +95,6 @@ public final class DrainPlan {
         return effects.entrySet().stream()
                 .map(effect -> "service " + effect.getKey() + " " + effect.getValue())
                 .toList();
-    }
-
-    private static void await(MountSearch search) {
-        try (search) {
-            search.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw SkepException.state(ErrorCodes.INTERRUPTED, "interrupted while planning the drain", "try again");
-        }
     }
 
     /** A node on which the service's tasks keep failing has room between the attempts, but not for another replica. */
@@ -202,14 +191,9 @@ public final class DrainPlan {
     }
 
     private Optional<String> unsearchedSources(List<Task> tasks) {
-        MountSources sources = new MountSources(state);
-        return Optional.of(tasks.stream()
-                        .flatMap(task -> sources.of(task).stream().filter(source -> sources.isProtected(task, source)))
-                        .map(MountSource::toString)
-                        .distinct()
-                        .collect(Collectors.joining(" and ")))
+        return Optional.of(describeSources(state, tasks, source -> source.isPath() && !source.mayStartEmpty()))
                 .filter(names -> search.isEmpty() && !names.isEmpty())
-                .map("moves only to a node that has the source of "::concat);
+                .map("can move only to a node that has the source of "::concat);
     }
 
     /** Names the writable bind mounts of tasks that change their node. */
@@ -220,10 +204,15 @@ public final class DrainPlan {
     }
 
     private static String boundData(View view, List<Task> tasks) {
+        return describeSources(
+                view, tasks, source -> source.isPath() && source.kind().isLocal());
+    }
+
+    private static String describeSources(View view, List<Task> tasks, Predicate<Source> filter) {
         return tasks.stream()
-                .flatMap(task -> new MountSources(view).of(task).stream())
-                .filter(source -> source.isPath() && source.holdsData())
-                .map(MountSource::toString)
+                .flatMap(task -> new Sources(view).of(task).stream())
+                .filter(filter)
+                .map(Source::toString)
                 .distinct()
                 .collect(Collectors.joining(" and "));
     }
@@ -257,16 +246,16 @@ public final class DrainPlan {
             String data = boundData(state, tasks);
             return Optional.of("stops on the node, and waits there with its " + (data.isEmpty() ? "volume" : data));
         }
-        Optional<String> missingSource = findMissingSource(service, unplaced);
-        if (missingSource.isPresent()
-                && !state.nodes().get(nodeId).orElseThrow().getSpec().getKeepVolumes()) {
-            return blocks(missingSource.get());
-        }
-        Optional<String> fixedUser = tasks.stream()
+        Optional<String> obstacle = tasks.stream()
                 .flatMap(task -> rules.findMoveObstacle(task, nodeId).stream())
-                .findFirst();
-        if (fixedUser.isPresent()) {
-            return blocks(fixedUser.get());
+                .findFirst()
+                .or(() -> findMissingSource(service, unplaced).filter(any -> !state.nodes()
+                        .get(nodeId)
+                        .orElseThrow()
+                        .getSpec()
+                        .getKeepVolumes()));
+        if (obstacle.isPresent()) {
+            return blocks(obstacle.get());
         }
         if (unplaced.stream().anyMatch(task -> rules.movesData(task, nodeId))) {
             return blocks("no other node can take the task and its data");

@@ -4,53 +4,71 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.skep.api.runtime.SharedPaths;
+import java.util.TreeSet;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.HostPathState;
+import org.skep.protocol.volume.SourceDirectory;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeQuery;
 import org.skep.protocol.volume.VolumeReport;
-import org.skep.store.View;
-import org.skep.store.volume.MountSource;
 
-/** One request to each node, for the {@link MountSource sources} that the node has. */
+/** One request to each of some nodes, for the host paths and volumes that the node has. */
 public final class MountSearch implements AutoCloseable {
     public static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    /** Tasks wait for the search, so a node that does not respond in time counts as lacking the sources. */
+    private static final Duration WAIT_INTERVAL = Duration.ofMillis(5);
+
+    /** Tasks wait for the search, so it ends without the nodes that do not respond in time. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Map<String, NodeRequest> requests = new HashMap<>();
-    private final Set<String> unsupportedNodeIds = new HashSet<>();
+    private final Set<String> names;
     private final Instant start;
 
-    public MountSearch(NodeRequestBroker broker, View view, Collection<MountSource> sources, Instant start) {
+    /** @param names absolute paths, and names of volumes */
+    public MountSearch(NodeRequestBroker broker, Collection<Node> nodes, Set<String> names, Instant start) {
         this.start = start;
+        this.names = Set.copyOf(names);
         ReachRequest.Builder request = ReachRequest.newBuilder();
         VolumeQuery.Builder query = request.getVolumeQueryBuilder();
-        for (MountSource source : sources) {
-            if (source.isPath()) {
-                query.addPaths(source.name());
+        for (String name : new TreeSet<>(names)) {
+            if (name.startsWith("/")) {
+                query.addPaths(name);
             } else {
-                query.addNames(source.name());
+                query.addNames(name);
             }
         }
-        for (Node node : view.nodes().all()) {
-            if (node.getDescription().getFeatureLevel() < FeatureLevel.VOLUME_DATA) {
-                unsupportedNodeIds.add(node.getId());
-            } else if (!sources.isEmpty() && node.getStatus().getState() == NodeStatus.State.READY) {
+        for (Node node : nodes) {
+            if (!names.isEmpty() && canRespond(node)) {
                 requests.put(node.getId(), NodeRequest.start(broker, node.getId(), request.build()));
             }
         }
+    }
+
+    static boolean canRespond(Node node) {
+        return node.getStatus().getState() == NodeStatus.State.READY
+                && node.getDescription().getFeatureLevel() >= FeatureLevel.VOLUME_DATA;
+    }
+
+    public Set<String> names() {
+        return names;
+    }
+
+    /** Returns whether a new search would send no further question. */
+    public boolean covers(Collection<Node> nodes, Set<String> wanted) {
+        return names.containsAll(wanted)
+                && nodes.stream().allMatch(node -> !canRespond(node) || requests.containsKey(node.getId()));
     }
 
     public boolean isDone(Instant now) {
@@ -58,53 +76,49 @@ public final class MountSearch implements AutoCloseable {
                 || Duration.between(start, now).abs().compareTo(TIMEOUT) >= 0;
     }
 
-    void await() throws InterruptedException {
-        for (Instant now = start; !isDone(now); now = now.plus(POLL_INTERVAL)) {
-            Thread.sleep(POLL_INTERVAL.toMillis());
+    /** Waits for the responses, and cancels the remaining requests. */
+    MountSearch await() {
+        try {
+            for (Instant now = start; !isDone(now); now = now.plus(WAIT_INTERVAL)) {
+                Thread.sleep(WAIT_INTERVAL.toMillis());
+            }
+            return this;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw SkepException.state(ErrorCodes.INTERRUPTED, "interrupted while searching the nodes", "try again");
+        } finally {
+            close();
         }
     }
 
-    /** Returns whether the node's directory is on shared storage. */
-    public boolean isShared(MountSource source, String nodeId) {
-        String id = pathId(source, nodeId);
-        return id.equals(SharedPaths.NETWORK)
-                || !id.isEmpty()
-                        && requests.keySet().stream()
-                                .anyMatch(other -> !other.equals(nodeId) && id.equals(pathId(source, other)));
+    /** Returns the result of {@link SharedPaths#identify} on the node; empty if unknown. */
+    String pathId(String path, String nodeId) {
+        return report(nodeId).getPathIdsOrDefault(path, "");
     }
 
-    private String pathId(MountSource source, String nodeId) {
-        return response(nodeId)
-                .map(report -> report.getPathIdsOrDefault(source.name(), ""))
-                .orElse("");
+    SourceDirectory directory(String name, String nodeId) {
+        return report(nodeId).getDirectoriesOrDefault(name, SourceDirectory.getDefaultInstance());
     }
 
-    public boolean hasResponded(String nodeId) {
-        return response(nodeId).isPresent();
+    public HostPathState state(String name, String nodeId) {
+        VolumeReport report = report(nodeId);
+        return report.containsVolumes(name)
+                ? VolumeLocations.state(report.getVolumesOrThrow(name))
+                : report.getPathsOrDefault(name, HostPathState.PATH_UNKNOWN);
     }
 
-    private Optional<VolumeReport> response(String nodeId) {
+    /** Returns whether the node's engine mounts the volume from a device or a plug-in. */
+    boolean hasEngineVolume(String name, String nodeId) {
+        VolumeData data = report(nodeId).getVolumesOrDefault(name, VolumeData.getDefaultInstance());
+        return data.getExists() && data.getDirectory().isEmpty();
+    }
+
+    private VolumeReport report(String nodeId) {
         return Optional.ofNullable(requests.get(nodeId))
                 .flatMap(NodeRequest::response)
                 .map(FromNode::getVolumeReport)
-                .filter(found -> found.getProblem().isEmpty());
-    }
-
-    public HostPathState state(MountSource source, String nodeId) {
-        Optional<VolumeReport> response = response(nodeId);
-        VolumeReport report = response.orElse(VolumeReport.getDefaultInstance());
-        if (source.isPath()) {
-            return report.getPathsOrDefault(
-                    source.name(),
-                    response.isPresent() || unsupportedNodeIds.contains(nodeId)
-                            ? HostPathState.PATH_UNKNOWN
-                            : HostPathState.PATH_MISSING);
-        }
-        // An older node reports no driver. Only a plain volume has a directory.
-        VolumeData data = report.getVolumesOrDefault(source.name(), VolumeData.getDefaultInstance());
-        return data.getExists() && data.getDirectory().isEmpty()
-                ? HostPathState.PATH_PRESENT
-                : HostPathState.PATH_MISSING;
+                .filter(found -> found.getProblem().isEmpty())
+                .orElse(VolumeReport.getDefaultInstance());
     }
 
     @Override

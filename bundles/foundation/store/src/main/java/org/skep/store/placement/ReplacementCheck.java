@@ -22,8 +22,6 @@ import org.skep.store.View;
 import org.skep.store.placement.Replacement.Group;
 import org.skep.store.placement.Verdict.Cause;
 import org.skep.store.placement.Verdict.State;
-import org.skep.store.volume.MountSource;
-import org.skep.store.volume.MountSources;
 
 /**
  * Decides whether working tasks may stop. Their replacements must have the sources of their mounts, their image, their
@@ -113,9 +111,8 @@ public final class ReplacementCheck implements AutoCloseable {
             if (missing.isPresent() && replacement.requiresSources(task)) {
                 return Verdict.blocked(Cause.MOUNT, missing.get());
             }
-            own.stream()
-                    .filter(node -> nodes.findMissingSource(task, spec, node).isEmpty())
-                    .forEach(usable::add);
+            Set<String> lacking = nodes.findMissingSources(task, spec, own).keySet();
+            own.stream().filter(node -> !lacking.contains(node.getId())).forEach(usable::add);
         }
         List<Node> candidates = destinations.stream().filter(usable::contains).toList();
         Optional<ImagePreparation.Result> pulled = pulls.computeIfAbsent(
@@ -138,16 +135,17 @@ public final class ReplacementCheck implements AutoCloseable {
     private boolean isSearched(View view, Group group, Instant now) {
         TaskSpec key = group.spec().getTask();
         if (!searches.containsKey(key) && key.getContainer().getMountsCount() > 0) {
-            Set<MountSource> sources = group.tasks().stream()
+            Set<String> sources = group.tasks().stream()
                     .map(task -> new ReplacementNodes(view).replacement(task, group.spec()))
-                    .flatMap(next -> new MountSources(view).required(next).stream())
+                    .flatMap(next -> SourceCheck.names(view, next).stream())
                     .collect(Collectors.toSet());
             if (!sources.isEmpty()) {
                 if (view.nodes().all().stream()
                         .anyMatch(node -> node.getStatus().getState() == NodeStatus.State.UNKNOWN)) {
                     return false;
                 }
-                searches.put(key, new MountSearch(broker.orElseThrow(), view, sources, now));
+                searches.put(
+                        key, new MountSearch(broker.orElseThrow(), view.nodes().all(), sources, now));
             }
         }
         return !searches.containsKey(key) || searches.get(key).isDone(now);

@@ -19,16 +19,15 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.UpdateStatus;
-import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.advice.RecoveryAdvice;
 import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.placement.PublishedPorts;
-import org.skep.protocol.volume.RelocatePolicy;
-import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
+import org.skep.store.volume.DataNode;
 import org.skep.store.volume.DrainRules;
-import org.skep.store.volume.MountSource;
+import org.skep.store.volume.SourceGroup;
 import org.skep.store.volume.VolumeUse;
 
 /**
@@ -73,28 +72,18 @@ final class ReplacementNodes {
                 .toList();
     }
 
-    /** Returns a source that the replacement would lack on the node. A node has the paths of the task that it runs. */
-    Optional<MountSource> findMissingSource(Task old, ServiceSpec spec, Node node) {
-        boolean isUnchanged = node.getId().equals(old.getNodeId())
-                && old.getSpec()
-                        .getContainer()
-                        .getMountsList()
-                        .containsAll(spec.getTask().getContainer().getMountsList());
-        return search.stream()
-                .flatMap(found -> new SourceCopies(view, found, replacement(old, spec)).missing(node.getId()))
-                .filter(source -> !isUnchanged || !source.isPath())
-                .findFirst();
+    /** Returns the nodes that lack a source of the replacement, by ID. */
+    Map<String, SourceCheck.Problem> findMissingSources(Task old, ServiceSpec spec, Collection<Node> nodes) {
+        return search.map(found -> new SourceCheck(view, found, replacement(old, spec))
+                        .findProblems(nodes.stream().map(Node::getId).toList()))
+                .orElse(Map.of());
     }
 
     /** Returns why none of the nodes has the sources of the replacement's mounts. */
     Optional<String> explainSources(Task old, ServiceSpec spec, List<Node> nodes) {
-        return nodes.isEmpty()
-                        || nodes.stream().anyMatch(node -> findMissingSource(old, spec, node)
-                                .isEmpty())
-                ? Optional.empty()
-                : findMissingSource(old, spec, nodes.get(0))
-                        .map(source -> new SourceCopies(view, search.orElseThrow(), replacement(old, spec))
-                                .explainMissing(source, ""));
+        return Optional.of(findMissingSources(old, spec, nodes).values())
+                .filter(problems -> !nodes.isEmpty() && problems.size() == nodes.size())
+                .map(problems -> new SourceCheck(view, search.orElseThrow(), replacement(old, spec)).explain(problems));
     }
 
     static boolean competesForRoom(ServiceSpec spec) {
@@ -131,7 +120,7 @@ final class ReplacementNodes {
         Optional<Node> found = nodes.stream()
                 .sorted(Comparator.comparing(node -> !node.getId().equals(old.getNodeId())))
                 .filter(node -> accepts(node, old, required)
-                        && findMissingSource(old, spec, node).isEmpty())
+                        && findMissingSources(old, spec, List.of(node)).isEmpty())
                 .findFirst();
         if (found.isEmpty()) {
             return explainSources(
@@ -162,41 +151,33 @@ final class ReplacementNodes {
         return Optional.empty();
     }
 
-    /** With new constraints, a user sends a task away from its volume on purpose, before {@code volume move}. */
+    /** With new constraints, a user sends a task away from its data on purpose, before the data moves. */
     Optional<Node> requiredNode(Task old, ServiceSpec spec) {
-        return spec.hasGlobal()
-                ? view.nodes().get(old.getNodeId())
-                : neededCopies(old, spec).stream()
-                        .flatMap(copy -> view.nodes().get(copy.location().getNodeId()).stream())
+        if (spec.hasGlobal()) {
+            return view.nodes().get(old.getNodeId());
+        }
+        return new SourceGroup(view).findNode(replacement(old, spec)) instanceof DataNode.Recorded recorded
+                ? recorded.locations().stream()
+                        .flatMap(location -> view.nodes().get(location.getNodeId()).stream())
                         .filter(node -> Outdated.meetsConstraints(node, spec.getTask()))
-                        .findFirst();
+                        .findFirst()
+                : Optional.empty();
     }
 
-    /** Returns why the replacement cannot stay with a volume that the old task uses. */
+    /** Returns why the replacement cannot stay with a source that the old task uses. */
     Optional<String> explainSeparation(Task old, ServiceSpec spec) {
-        return neededCopies(old, spec).stream()
-                .filter(copy -> copy.location().getNodeId().equals(old.getNodeId())
-                        && view.nodes()
-                                .get(old.getNodeId())
-                                .filter(node -> !Outdated.meetsConstraints(node, spec.getTask()))
-                                .isPresent())
-                .findFirst()
-                .map(copy -> "the constraints exclude node " + VolumeLocations.nodeName(copy.location())
-                        + ", which has the data of volume " + Names.of(copy.volume())
-                        + "; first update only the service's constraints, and run \"volume move "
-                        + Names.of(copy.volume()) + " --to NODE\"");
-    }
-
-    record Copy(Volume volume, VolumeLocation location) {}
-
-    /** Returns the copies of volumes among which the replacement must find its data. */
-    List<Copy> neededCopies(Task old, ServiceSpec spec) {
-        return new VolumeUse(view)
-                .ownVolumes(replacement(old, spec)).stream()
-                        .filter(volume -> volume.getSpec().getRelocate() != RelocatePolicy.EMPTY)
-                        .flatMap(volume -> VolumeLocations.candidates(volume, old.getNodeId()).stream()
-                                .map(location -> new Copy(volume, location)))
-                        .toList();
+        return view.nodes()
+                .get(old.getNodeId())
+                .filter(node -> !Outdated.meetsConstraints(node, spec.getTask()))
+                .flatMap(node -> new VolumeUse(view)
+                        .neededVolumes(replacement(old, spec), node.getId()).stream()
+                                .findFirst()
+                                .map(volume -> "the constraints exclude node " + Names.of(node)
+                                        + ", which has the data of " + VolumeLocations.describe(volume)
+                                        + "; first update only the service's constraints, and "
+                                        + new RecoveryAdvice(volume)
+                                                .move()
+                                                .orElse("choose its data with \"volume update\"")));
     }
 
     private boolean accepts(Node node, Task old, TaskRequirements required) {

@@ -23,11 +23,11 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.BindMounts;
-import org.skep.protocol.placement.Outdated;
 import org.skep.store.View;
 import org.skep.store.placement.Verdict.Cause;
+import org.skep.store.volume.DataNode;
+import org.skep.store.volume.SourceGroup;
 import org.skep.store.volume.VolumeUse;
 
 /**
@@ -255,27 +255,11 @@ public final class ServiceReplacement extends Replacement {
         if (spec.hasGlobal()) {
             return nodes.reserveAmong(view.nodes().all(), task, spec);
         }
-        List<ReplacementNodes.Copy> copies =
-                nodes.neededCopies(task.toBuilder().clearNodeId().build(), spec);
-        List<ReplacementNodes.Copy> allowed = copies.stream()
-                .filter(copy -> view.nodes()
-                        .get(copy.location().getNodeId())
-                        .map(node -> Outdated.meetsConstraints(node, spec.getTask()))
-                        .orElse(true))
-                .toList();
-        long volumes =
-                copies.stream().map(ReplacementNodes.Copy::volume).distinct().count();
+        DataNode node = new SourceGroup(view).findNode(nodes.replacement(task, spec));
         return nodes.explainSeparation(task, spec)
-                .or(() -> copies.stream()
-                        .filter(any -> allowed.size() != volumes)
-                        .findFirst()
-                        .map(copy -> "volume " + Names.of(copy.volume()) + " has separate data on nodes "
-                                + copies.stream()
-                                        .map(each -> VolumeLocations.nodeName(each.location()))
-                                        .distinct()
-                                        .sorted()
-                                        .collect(Collectors.joining(", "))
-                                + "; choose one of these nodes with a constraint"))
+                .or(() -> node instanceof DataNode.Undecided undecided
+                        ? Optional.of(undecided.reason())
+                        : Optional.empty())
                 .or(() -> nodes.reserve(task, spec));
     }
 }

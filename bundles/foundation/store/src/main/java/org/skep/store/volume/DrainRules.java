@@ -13,6 +13,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.advice.RecoveryAdvice;
 import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
@@ -40,10 +41,21 @@ public record DrainRules(View view) {
         return neededVolumes(task, nodeId).stream()
                 .filter(any -> movesData(task, nodeId))
                 .flatMap(volume -> use.movingTogether(volume, nodeId).stream())
-                .flatMap(volume -> use.findFixedUser(volume, nodeId).stream()
-                        .map(other -> "service " + other + " also mounts volume " + Names.of(volume)
-                                + ", and cannot follow the data; remove that service first"))
+                .flatMap(volume -> findMoveObstacle(volume, nodeId).stream())
                 .findFirst();
+    }
+
+    private Optional<String> findMoveObstacle(Volume volume, String nodeId) {
+        if (volume.hasHostPath()) {
+            return Optional.of("Skep does not move the data of " + VolumeLocations.describe(volume) + "; "
+                    + new RecoveryAdvice(volume).copyPath() + "; " + new RecoveryAdvice(volume).alwaysStartEmpty());
+        }
+        return VolumeLocations.hasDriverData(volume)
+                ? Optional.of("a task also needs volume " + Names.of(volume) + ", whose data Skep cannot move")
+                : new VolumeUse(view)
+                        .findFixedUser(volume, nodeId)
+                        .map(other -> "service " + other + " also mounts volume " + Names.of(volume)
+                                + ", and cannot follow the data; remove that service first");
     }
 
     /** Returns whether the drain of the task's node leaves the task alone. */
@@ -82,35 +94,34 @@ public record DrainRules(View view) {
 
     /** Returns whether the task is a replica with a mount whose data is on the task's node. */
     public boolean hasData(Task task) {
-        VolumeUse use = new VolumeUse(view);
-        MountSources sources = new MountSources(view);
         return isReplica(task)
-                && (localVolumes(use, task).anyMatch(volume -> VolumeLocations.isCurrentOn(volume, task.getNodeId()))
-                        || sources.of(task).stream()
-                                .anyMatch(source -> source.holdsData()
-                                        && sources.isProtected(task, source)
-                                        && sources.isLastUsedOn(task, source, task.getNodeId())));
+                && localVolumes(task).anyMatch(volume -> VolumeLocations.isCurrentOn(volume, task.getNodeId()));
     }
 
-    /** Returns whether the task can run only where the data of one of its volumes is. */
+    /** Returns whether the task can run only where the data of one of its sources is. */
     public boolean needsVolume(Task task) {
-        return localVolumes(new VolumeUse(view), task)
+        return localVolumes(task)
                 .flatMap(volume -> VolumeLocations.current(volume).stream())
                 .map(VolumeLocation::getNodeId)
                 .anyMatch(nodeId -> spec(nodeId).getKeepVolumes()
                         || !neededVolumes(task, nodeId).isEmpty());
     }
 
-    /** Returns whether the task can run only where the data of one of its mounts is. */
+    /** Like {@link #needsVolume}, and also true if the task can run only on the nodes that have a path or a volume. */
     public boolean needsData(Task task) {
-        MountSources sources = new MountSources(view);
-        return needsVolume(task) || sources.of(task).stream().anyMatch(source -> sources.isProtected(task, source));
+        return needsVolume(task)
+                || new Sources(view)
+                        .of(task).stream()
+                                .anyMatch(source -> !source.mayStartEmpty()
+                                        && (source.isPath() || VolumeLocations.hasEngineDriver(source.volume())));
     }
 
-    private static Stream<Volume> localVolumes(VolumeUse use, Task task) {
-        return VolumeUse.mounts(task.getSpec()).stream()
-                .filter(mount -> use.classify(task, mount).isLocal())
-                .flatMap(mount -> use.volume(task, mount).stream());
+    /** A host path with the policy {@code empty} does not keep a task on a node that reboots. */
+    private Stream<Volume> localVolumes(Task task) {
+        return new Sources(view)
+                .of(task).stream()
+                        .filter(source -> source.kind().isLocal() && !(source.isPath() && source.mayStartEmpty()))
+                        .map(Source::volume);
     }
 
     private boolean isReplica(Task task) {

@@ -1,14 +1,14 @@
 package org.skep.store.volume;
 
-/** The location of a mount's data. {@link VolumeUse#classify} determines the kind. */
+/** The location of a mount's data. {@link Sources#classify} determines the kind. */
 public enum MountKind {
-    /** Memory, an anonymous volume, a read-only bind mount, or a path of the system. */
+    /** Memory, an anonymous volume, a host path that no service writes to, or a path of the system. */
     NO_DATA,
-    /** The data is on one node, and the task must not run without the data. */
+    /** The data is on one node, on which all tasks run. */
     ON_NODE,
     /** Each node has separate data, which never moves. */
     PER_NODE,
-    /** A driver mounts the data from storage that Skep does not manage. */
+    /** The data is on storage that several nodes reach. */
     SHARED;
 
     public boolean isLocal() {

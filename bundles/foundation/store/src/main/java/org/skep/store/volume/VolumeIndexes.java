@@ -1,5 +1,6 @@
 package org.skep.store.volume;
 
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.VolumeLocation;
@@ -18,6 +19,12 @@ public final class VolumeIndexes {
 
     /** The volumes by the names of the services that a restore has brought them back for. */
     public static final TableIndex<Volume> RESTORED_FOR = TableIndex.of(volume -> volume.getRestoredForList().stream());
+
+    /** The volumes with {@code o=bind} by their host paths. */
+    static final TableIndex<Volume> BY_DEVICE =
+            TableIndex.of(volume -> HostPaths.device(volume.getSpec().getDriver()).stream());
+
+    public static final TableIndex<Volume> HOST_PATHS = TableIndex.matching(Volume::hasHostPath);
 
     public static final TableIndex<Volume> PENDING_RESTORES = TableIndex.matching(Volume::hasPendingRestore);
 

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
-import org.skep.protocol.Driver;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -23,15 +23,13 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.BindMounts;
-import org.skep.protocol.placement.PublishedPorts;
-import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.Dependents;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 import org.skep.template.task.TaskTemplates;
 
-/** Relates volumes to the tasks and services that mount them, also through templated names. */
+/** Relates volumes and host paths to the tasks and services that mount them, also through templated names. */
 public record VolumeUse(View view) {
     private static final String TEMPLATE_START = "{{";
 
@@ -100,10 +98,28 @@ public record VolumeUse(View view) {
                         .toList();
     }
 
+    /**
+     * Returns the record of the mount's host path or named volume. A volume with {@code o=bind} stands for its path.
+     * System paths, and paths that differ between the tasks of a slot, have no record.
+     */
+    public Optional<Volume> record(Task task, Mount mount) {
+        Optional<Volume> volume = isNamed(mount) ? volume(task, mount) : Optional.empty();
+        Optional<String> path = mount.getType() == Mount.Type.BIND
+                ? name(task, mount).filter(name -> isStable(mount) && name.startsWith("/"))
+                : volume.flatMap(found -> HostPaths.device(found.getSpec().getDriver()));
+        return path.filter(name -> !BindMounts.isSystemPath(name))
+                .map(name -> view.volumes().get(HostPaths.id(name)).orElseGet(() -> HostPaths.newRecord(name)))
+                .or(() -> volume);
+    }
+
     public boolean uses(Task task, Volume volume) {
-        return mounts(task.getSpec()).stream()
-                .anyMatch(mount ->
-                        name(task, mount).filter(Names.of(volume)::equals).isPresent());
+        return task.getSpec().getContainer().getMountsList().stream().anyMatch(mount -> refersTo(task, mount, volume));
+    }
+
+    private boolean refersTo(Task task, Mount mount, Volume volume) {
+        return volume.hasHostPath()
+                ? record(task, mount).map(Volume::getId).equals(Optional.of(volume.getId()))
+                : isNamed(mount) && name(task, mount).equals(Optional.of(Names.of(volume)));
     }
 
     /** Returns the tasks that mount the volume, including ended tasks. */
@@ -115,9 +131,8 @@ public record VolumeUse(View view) {
                                 possibleMounts(service, volume).findAny().isPresent())
                         .flatMap(service -> view.tasks().allOfService(service.getId()).stream()),
                 new Dependents(view)
-                        .tasks(Dependents.Target.of(volume)).stream()
-                                .filter(task -> VolumeLocations.find(volume, task.getNodeId())
-                                        .isPresent()));
+                        .tasks(target(volume)).stream().filter(task -> VolumeLocations.find(volume, task.getNodeId())
+                                .isPresent()));
         Map<String, Task> found = new LinkedHashMap<>();
         candidates.filter(task -> uses(task, volume)).forEach(task -> found.put(task.getId(), task));
         return List.copyOf(found.values());
@@ -125,11 +140,22 @@ public record VolumeUse(View view) {
 
     /** Returns the services that may mount the volume, now or after a rollback. */
     public List<Service> candidates(Volume volume) {
-        return new Dependents(view).services(Dependents.Target.of(volume));
+        return new Dependents(view).services(target(volume));
+    }
+
+    private Dependents.Target target(Volume volume) {
+        return new Dependents.Target(Stream.concat(
+                        Stream.of(volume),
+                        view.volumes().by(VolumeIndexes.BY_DEVICE).get(Names.of(volume)))
+                .flatMap(each -> Dependents.Target.of(each).keys().stream())
+                .toList());
     }
 
     /** Returns the mounts of the service that may name the volume. */
     private static Stream<Mount> possibleMounts(Service service, Volume volume) {
+        if (volume.hasHostPath()) {
+            return service.getSpec().getTask().getContainer().getMountsList().stream();
+        }
         String name = Names.of(volume);
         return mounts(service.getSpec().getTask()).stream().filter(mount -> {
             TaskTemplates.FixedStart start = TaskTemplates.fixedStart(Names.of(service), mount.getSource());
@@ -142,8 +168,34 @@ public record VolumeUse(View view) {
      * volumes of all slots; other services give up the volumes of the slots above their number of replicas.
      */
     public boolean isMountedBy(Service service, Volume volume) {
-        return possibleMounts(service, volume).anyMatch(mount -> possibleTasks(service, volume)
-                .anyMatch(task -> name(task, mount).equals(Optional.of(Names.of(volume)))));
+        return users(service, volume).findAny().isPresent();
+    }
+
+    /** @param task a sample task of the service that mounts the volume */
+    public record User(Task task, Mount mount) {}
+
+    /** Returns each mount of the volume in the current specifications of services. */
+    public Stream<User> users(Volume volume) {
+        return candidates(volume).stream().flatMap(service -> users(service, volume));
+    }
+
+    private Stream<User> users(Service service, Volume volume) {
+        return possibleMounts(service, volume).flatMap(mount -> (isTemplate(mount)
+                        ? possibleTasks(service, volume)
+                        : Stream.of(sampleTask(service, 1)))
+                .filter(task -> refersTo(task, mount, volume))
+                .limit(1)
+                .map(task -> new User(task, mount)));
+    }
+
+    /** Returns a task without a node, as the service would create the task now. */
+    public static Task sampleTask(Service service, long slot) {
+        return Task.newBuilder()
+                .setServiceId(service.getId())
+                .setServiceAnnotations(service.getSpec().getAnnotations())
+                .setSpec(service.getSpec().getTask())
+                .setSlot(slot)
+                .build();
     }
 
     /** Returns a sample task for each slot and node that the volume's name may have been expanded for. */
@@ -156,10 +208,7 @@ public record VolumeUse(View view) {
         return Stream.concat(Stream.of(0L), numbersIn(Names.of(volume)))
                 .filter(slot -> replicas == 0 || slot <= replicas)
                 .distinct()
-                .flatMap(slot -> nodeIds.stream().map(nodeId -> Task.newBuilder()
-                        .setServiceId(service.getId())
-                        .setServiceAnnotations(service.getSpec().getAnnotations())
-                        .setSlot(slot)
+                .flatMap(slot -> nodeIds.stream().map(nodeId -> sampleTask(service, slot).toBuilder()
                         .setNodeId(nodeId)
                         .build()));
     }
@@ -201,156 +250,69 @@ public record VolumeUse(View view) {
                         .isPresent();
     }
 
-    /** Determines where the data of a task's mount is. */
-    public MountKind classify(Task task, Mount mount) {
-        if (mount.getType() == Mount.Type.BIND) {
-            return BindMounts.holdsData(mount) ? directoryKind(task, mount) : MountKind.NO_DATA;
-        }
-        Optional<Volume> volume = isNamed(mount) ? volume(task, mount) : Optional.empty();
-        Driver driver = volume.map(VolumeLocations::driver)
-                .orElse(mount.getVolumeOptions().getDriverConfig());
-        if (!isNamed(mount) || driver.getOptionsOrDefault("type", "").equals("tmpfs")) {
-            return MountKind.NO_DATA;
-        }
-        if (boundDirectory(task, mount).isPresent()) {
-            return mount.getReadonly() ? MountKind.NO_DATA : directoryKind(task, mount);
-        }
-        if (!VolumeLocations.isTracked(driver)
-                && volume.filter(VolumeLocations::hasDriverData).isEmpty()) {
-            return MountKind.SHARED;
-        }
-        return isSingleSlot(task, mount)
-                        || volume.filter(found -> isStable(mount) && followsOwner(task, found))
-                                .isPresent()
-                ? MountKind.ON_NODE
-                : MountKind.PER_NODE;
+    /** Returns whether a task has run, or may have run, on its node. */
+    public static boolean hasStarted(Task task) {
+        return switch (task.getStatus().getState()) {
+            case STARTING, RUNNING, COMPLETE, FAILED -> true;
+            default -> task.getStatus().hasRunningSince();
+        };
     }
 
-    private MountKind directoryKind(Task task, Mount mount) {
-        return isGlobal(task) || !isStable(mount) ? MountKind.PER_NODE : MountKind.ON_NODE;
-    }
-
-    /** Returns the host path of a volume that was declared with {@code o=bind}. */
-    Optional<String> boundDirectory(Task task, Mount mount) {
-        Driver driver = volume(task, mount)
-                .map(volume -> volume.getSpec().getDriver())
-                .orElse(mount.getVolumeOptions().getDriverConfig());
-        return Optional.of(driver.getOptionsOrDefault("device", ""))
-                .filter(path -> path.startsWith("/")
-                        && !path.contains(TEMPLATE_START)
-                        && driver.getOptionsOrDefault("type", "").equals("none"));
-    }
-
-    boolean isGlobal(Task task) {
-        return view.services()
-                .get(task.getServiceId())
-                .map(Service::getSpec)
-                .filter(spec -> spec.hasGlobal() || spec.hasGlobalJob())
-                .isPresent();
-    }
-
-    /** Replicas that can share a node need the only copy of a volume that a single slot of another service writes. */
-    private boolean followsOwner(Task task, Volume volume) {
-        return VolumeLocations.current(volume).size() == 1
-                && view.services()
-                        .get(task.getServiceId())
-                        .map(Service::getSpec)
-                        .filter(spec -> spec.hasReplicated()
-                                && spec.getTask().getPlacement().getMaxReplicas() == 0
-                                && PublishedPorts.onHost(spec.getEndpoint().getPortsList())
-                                        .isEmpty())
-                        .isPresent()
-                && otherWriters(volume, task).anyMatch(service -> possibleMounts(service, volume)
-                        .anyMatch(mount -> isSingleSlot(
-                                Task.newBuilder().setServiceId(service.getId()).build(), mount)));
-    }
-
-    /** Returns whether the task can write data that outlasts the task. */
-    public boolean writesData(Task task, Mount mount) {
-        return !mount.getReadonly() && classify(task, mount) != MountKind.NO_DATA;
-    }
-
-    public boolean writesData(Task task) {
-        return task.getSpec().getContainer().getMountsList().stream().anyMatch(mount -> writesData(task, mount));
-    }
-
-    /** Returns whether a service other than the task's service mounts the volume. */
-    public boolean isUsedByOtherService(Volume volume, Task task) {
-        return otherServices(volume, task).findAny().isPresent();
-    }
-
-    /** Readers do not change who owns the data. */
-    public boolean isWrittenByOtherService(Volume volume, Task task) {
-        return otherWriters(volume, task).findAny().isPresent();
-    }
-
-    private Stream<Service> otherWriters(Volume volume, Task task) {
-        return otherServices(volume, task)
-                .filter(service -> possibleMounts(service, volume).anyMatch(mount -> !mount.getReadonly()));
-    }
-
-    private Stream<Service> otherServices(Volume volume, Task task) {
-        return candidates(volume).stream()
-                .filter(service -> !service.getId().equals(task.getServiceId()) && isMountedBy(service, volume));
-    }
-
-    /** Returns the task's volumes of the kind {@link MountKind#ON_NODE}, whether or not they have data yet. */
-    public List<Volume> ownVolumes(Task task) {
-        return mounts(task.getSpec()).stream()
-                .filter(mount -> classify(task, mount) == MountKind.ON_NODE)
-                .flatMap(mount -> volume(task, mount).stream())
-                .distinct()
-                .toList();
-    }
-
-    /** Returns the task's own volumes that have current data on the node. */
+    /** Returns the task's sources of the kind {@link MountKind#ON_NODE} that have current data on the node. */
     public List<Volume> ownVolumes(Task task, String nodeId) {
-        return ownVolumes(task).stream()
-                .filter(volume -> VolumeLocations.isCurrentOn(volume, nodeId))
-                .toList();
+        return volumesOn(nodeId, task, source -> source.kind() == MountKind.ON_NODE);
+    }
+
+    /** Returns the sources on the node without which the task does not start. */
+    public List<Volume> neededVolumes(Task task, String nodeId) {
+        return volumesOn(nodeId, task, Source::isRequired);
+    }
+
+    private List<Volume> volumesOn(String nodeId, Task task, Predicate<Source> filter) {
+        return new Sources(view)
+                .of(task).stream()
+                        .filter(filter)
+                        .map(Source::volume)
+                        .filter(volume -> VolumeLocations.isCurrentOn(volume, nodeId))
+                        .distinct()
+                        .toList();
     }
 
     /** Returns the name of a service that cannot follow the volume if the volume's data leaves the node. */
     public Optional<String> findFixedUser(Volume volume, String nodeId) {
-        Predicate<String> hasOtherCopy = id -> !id.equals(nodeId) && VolumeLocations.isCurrentOn(volume, id);
-        Stream<String> running = tasks(volume).stream()
+        Stream<String> separate = tasks(volume).stream()
                 .filter(task -> isActive(task) && Dependents.mayRun(task))
-                .filter(task ->
-                        !ownVolumes(task).contains(volume) || isLive(task) && hasOtherCopy.test(task.getNodeId()))
-                .map(task -> task.getServiceAnnotations().getName());
-        // A service keeps its own copy while its task is stopped.
-        Stream<String> recorded = candidates(volume).stream()
-                .filter(service -> isMountedBy(service, volume)
-                        && service.getUsedSourcesList().stream()
-                                .anyMatch(used -> used.getSource().equals(Names.of(volume))
-                                        && hasOtherCopy.test(used.getNodeId())))
-                .map(Names::of);
-        return Stream.concat(running, recorded).findFirst();
+                .filter(task -> new Sources(view)
+                        .of(task).stream()
+                                .anyMatch(source -> source.volume().getId().equals(volume.getId())
+                                        && source.kind() == MountKind.PER_NODE))
+                .map(Sources::serviceName);
+        Stream<String> withOwnRecord = users(volume)
+                .map(user -> Sources.serviceName(user.task()))
+                .filter(name -> VolumeLocations.records(volume).stream()
+                        .anyMatch(record -> !record.getNodeId().equals(nodeId) && record.containsServices(name)))
+                .filter(name -> VolumeLocations.inUseOn(volume, nodeId)
+                        .filter(record -> record.containsServices(name))
+                        .isEmpty());
+        return Stream.concat(separate, withOwnRecord).findFirst();
     }
 
-    /**
-     * Returns the volume and the volumes that must be on the same node, because a task mounts them together. Volumes
-     * with the policy {@code empty} are left out.
-     */
+    /** Returns the volume and the sources that must be on the same node, because a task requires them together. */
     public List<Volume> movingTogether(Volume volume, String nodeId) {
         List<Volume> group = new ArrayList<>(List.of(volume));
         for (int i = 0; i < group.size(); i++) {
-            tasks(group.get(i)).stream()
-                    .filter(VolumeUse::isActive)
-                    .flatMap(task -> ownVolumes(task, nodeId).stream())
-                    .filter(other -> other.getSpec().getRelocate() != RelocatePolicy.EMPTY && !group.contains(other))
+            // A stopped service must also find all its volumes on one node.
+            Stream.concat(
+                            tasks(group.get(i)).stream().filter(VolumeUse::isActive),
+                            users(group.get(i)).map(User::task))
+                    .flatMap(task -> neededVolumes(task, nodeId).stream()
+                            .filter(other -> !task.getId().isEmpty() || VolumeLocations.isTracked(other)))
+                    .filter(other -> !group.contains(other))
                     .distinct()
                     .toList()
                     .forEach(group::add);
         }
         return List.copyOf(group);
-    }
-
-    /** Returns the volumes on the node without which the task does not start. */
-    public List<Volume> neededVolumes(Task task, String nodeId) {
-        return ownVolumes(task, nodeId).stream()
-                .filter(volume -> volume.getSpec().getRelocate() != RelocatePolicy.EMPTY)
-                .toList();
     }
 
     /**
@@ -374,9 +336,12 @@ public record VolumeUse(View view) {
 
     /** Returns a volume of the task that keeps tasks stopped. */
     public Optional<Volume> findHold(Task task) {
-        for (Volume volume : volumes(task)) {
-            if (VolumeLocations.stopsTasks(volume)) {
-                return Optional.of(volume);
+        for (Mount mount : task.getSpec().getContainer().getMountsList()) {
+            Optional<Volume> held = volume(task, mount)
+                    .filter(volume -> isNamed(mount) && VolumeLocations.stopsTasks(volume))
+                    .or(() -> record(task, mount).filter(VolumeLocations::stopsTasks));
+            if (held.isPresent()) {
+                return held;
             }
         }
         return Optional.empty();

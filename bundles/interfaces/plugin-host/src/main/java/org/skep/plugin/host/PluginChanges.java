@@ -15,6 +15,7 @@ import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.FirstVersionTable;
 import org.skep.control.server.content.StoredContent;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Secret;
@@ -93,7 +94,14 @@ final class PluginChanges implements SwarmChanges {
 
     @Override
     public Set<String> volumeNames() {
-        return toSet(complete ? view.volumes().all().stream().map(Names::of) : names(Kind.VOLUME));
+        return toSet(
+                complete
+                        ? view.volumes().all().stream()
+                                .filter(HostPaths::isVolume)
+                                .map(Names::of)
+                        : changes.get(Kind.VOLUME).stream()
+                                .filter(changed -> !HostPaths.isRecordId(changed.id()))
+                                .map(Changed::name));
     }
 
     /** Only the first version of a secret has the name. */

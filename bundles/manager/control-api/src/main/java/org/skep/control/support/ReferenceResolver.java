@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.skep.api.SkepException;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.store.Lookup;
@@ -49,6 +50,7 @@ public final class ReferenceResolver {
                 .get(reference)
                 .or(() -> view.volumes().named(reference).filter(volume -> Names.of(volume)
                         .equals(reference)))
+                .filter(HostPaths::isVolume)
                 .orElseThrow(() -> reference.isBlank()
                         ? SkepException.user("INVALID_ARGUMENT", "volume name or ID must not be empty", "")
                         : ControlErrors.notFound("volume", reference));

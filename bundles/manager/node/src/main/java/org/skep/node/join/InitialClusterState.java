@@ -102,6 +102,10 @@ public record InitialClusterState(
                                 Annotations.newBuilder().setName(name).putLabels(PredefinedNetworks.LABEL, "true"))
                         .setDriverConfig(driver))
                 .setDriverState(driver)
+                .setIsolation(
+                        name.equals(PredefinedNetworks.HOST)
+                                ? Network.Isolation.HOST_ACCESS
+                                : Network.Isolation.ISOLATED)
                 .build();
     }
 }

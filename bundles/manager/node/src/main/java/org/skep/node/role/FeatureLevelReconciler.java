@@ -10,6 +10,7 @@ import org.skep.store.Change;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Reconciler;
+import org.skep.store.migration.StateMigration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +51,9 @@ final class FeatureLevelReconciler implements Reconciler {
     private void raise(View view) throws InterruptedException {
         if (swarmLevel(view) < FeatureLevel.KNOWN && swarmLevel(view) < targetLevel(view)) {
             Optional<Cluster> raised = store.update(tx -> {
+                if (targetLevel(tx) == FeatureLevel.KNOWN) {
+                    StateMigration.complete(tx);
+                }
                 Optional<Cluster> updated = tx.cluster()
                         .filter(cluster -> cluster.getFeatureLevel() < targetLevel(tx))
                         .map(cluster -> cluster.toBuilder()

@@ -24,7 +24,7 @@ import org.skep.store.View;
 import org.skep.store.loop.Batches;
 import org.skep.store.loop.Reconciler;
 import org.skep.store.loop.Timers;
-import org.skep.store.volume.VolumeUse;
+import org.skep.store.volume.Sources;
 
 /**
  * Starts tasks with the desired state READY once the restart delay has elapsed and the old tasks being replaced have
@@ -179,6 +179,6 @@ public final class DelayedStartReconciler implements Reconciler {
         return entry.predecessors.stream()
                 .flatMap(id -> view.tasks().get(id).stream())
                 .allMatch(task -> TaskStates.hasReleasedSlot(task, view)
-                        || entry.stopTimedOut && !new VolumeUse(view).writesData(task));
+                        || entry.stopTimedOut && !new Sources(view).writesData(task));
     }
 }

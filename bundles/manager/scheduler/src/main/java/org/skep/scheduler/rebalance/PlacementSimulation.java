@@ -23,6 +23,7 @@ import org.skep.store.View;
 import org.skep.store.placement.NodeFilter;
 import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
+import org.skep.store.volume.Sources;
 import org.skep.store.volume.VolumeUse;
 
 /**
@@ -30,7 +31,7 @@ import org.skep.store.volume.VolumeUse;
  * <ul>
  * <li>tasks of global services and jobs
  * <li>tasks that are not running, are being replaced or are already moving
- * <li>tasks with a local volume, whose data would stay behind
+ * <li>tasks with a source or an anonymous volume, whose data would stay behind
  * <li>tasks with a static address, which the replacement would need before they stop
  * </ul>
  */
@@ -95,14 +96,16 @@ public final class PlacementSimulation {
                 && !task.hasRelocation()
                 && task.getSpecVersion().equals(service.getSpecVersion())
                 && task.getSpec().getNetworksList().stream().allMatch(network -> network.getAddressesCount() == 0)
+                && !Sources.hasAnonymousData(task)
                 && task.getSpec().getContainer().getMountsList().stream()
                         .noneMatch(mount -> mustStay(task, mount, service.getSpec(), new VolumeUse(view)));
     }
 
     /** A move starts the replacement first, which would give the data of a single slot two writers. */
     private static boolean mustStay(Task task, Mount mount, ServiceSpec spec, VolumeUse use) {
-        return use.classify(task, mount).isLocal()
-                || use.writesData(task, mount)
+        Sources sources = new Sources(use.view());
+        return sources.classify(task, mount).isLocal()
+                || sources.writesData(task, mount)
                         && use.isSingleSlot(task, mount)
                         && !ServiceDefaults.startsFirst(spec.getUpdate(), spec);
     }

@@ -1,45 +1,54 @@
 package org.skep.scheduler.volume;
 
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.skep.protocol.FeatureLevel;
+import java.util.stream.Stream;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
-import org.skep.protocol.NodeDescription;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.advice.RecoveryAdvice;
-import org.skep.protocol.placement.Constraint;
-import org.skep.protocol.placement.NodeRules;
-import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
-import org.skep.scheduler.selection.VolumeAffinity;
+import org.skep.store.Transaction;
 import org.skep.store.View;
-import org.skep.store.placement.FilterRejections;
+import org.skep.store.placement.Drafts;
+import org.skep.store.placement.HostPathSurvey;
+import org.skep.store.placement.MountSearch;
 import org.skep.store.placement.NodeFilter;
 import org.skep.store.placement.PlacementNode;
+import org.skep.store.placement.SourceCheck;
 import org.skep.store.placement.TaskRequirements;
+import org.skep.store.volume.DataNode;
 import org.skep.store.volume.DrainRules;
-import org.skep.store.volume.MountSources;
+import org.skep.store.volume.Source;
+import org.skep.store.volume.SourceGroup;
+import org.skep.store.volume.SourceRecords;
+import org.skep.store.volume.Sources;
 import org.skep.store.volume.VolumeUse;
 
-/** Decides where a pending task must run, or why it must wait, because of the data in its volumes. */
+/**
+ * Decides where a pending task must run, or why it must wait, because of its sources. An instance serves one scheduling
+ * pass, and keeps the records of that pass in a draft, so that the tasks of one group get the same node.
+ */
 public final class DataPlacement {
     public sealed interface Decision {}
 
-    /** The task may run on any node. */
+    /** The task's sources do not restrict its node, or no node is suitable for other reasons. */
     public record Anywhere() implements Decision {}
 
-    public record OnNode(PlacementNode node) implements Decision {}
+    /** @param nodes can all take the task, and are equally good for its data */
+    public record Among(List<PlacementNode> nodes, SourceCheck check) implements Decision {}
 
     /** The leader is still searching the nodes for existing data, which takes a moment. */
     public record Searching() implements Decision {}
@@ -47,376 +56,222 @@ public final class DataPlacement {
     /** An operation on a volume, or a conflict of its name, keeps the task stopped. */
     public record Held(String reason) implements Decision {}
 
-    /** The node with the data cannot take the task. */
+    /** @param nodeId the node with the data, if that node cannot take the task */
     public record Blocked(String reason, String nodeId) implements Decision {}
 
-    private final View view;
-    private final VolumeUse use;
+    /** A task as it is stored with its assignment. */
+    public record Assignment(Task task, RecordEdits edits) {}
+
+    private final Transaction draft;
     private final NodeIndex index;
-    private final VolumeAffinity affinity;
-
-    /** For each volume that replicas share, the locations that this pass has not tried yet. */
-    private final Map<String, Iterator<VolumeLocation>> untriedLocations = new HashMap<>();
-
+    private final RecentFailures failures;
+    private final MountSearches searches;
+    private final Consumer<RecordEdits> surveys;
     private final Map<String, List<Volume>> restoredByServiceId = new HashMap<>();
 
-    public DataPlacement(View view, NodeIndex index, RecentFailures failures) {
-        this.view = view;
-        this.use = new VolumeUse(view);
+    /** @param surveys receives the results of {@link HostPathSurvey}, which are stored even if the task waits */
+    public DataPlacement(
+            View view,
+            NodeIndex index,
+            RecentFailures failures,
+            MountSearches searches,
+            Consumer<RecordEdits> surveys) {
+        this.draft = Drafts.of(view);
         this.index = index;
-        this.affinity = new VolumeAffinity(view, index, failures);
+        this.failures = failures;
+        this.searches = searches;
+        this.surveys = surveys;
     }
 
     public Decision decide(Task task, TaskRequirements requirements) {
         RestoredVolumes restored = restoredVolumes(task);
-        Optional<Volume> held = use.findHold(task).or(restored::findHold);
-        if (held.isPresent()) {
-            return held(held.get());
+        VolumeUse use = new VolumeUse(draft);
+        Optional<Decision> early = use.findHold(task)
+                .or(restored::findHold)
+                .map(WaitReasons::hold)
+                .or(() -> new VolumeNameConflicts(use).find(task))
+                .<Decision>map(Held::new)
+                .or(() -> examine(task, List.of(task)));
+        if (early.isPresent()) {
+            return early.get();
         }
-        Optional<String> conflict = new VolumeNameConflicts(use).find(task);
-        if (conflict.isPresent()) {
-            return new Held(conflict.get());
+        DataNode node = new SourceGroup(draft).findNode(task);
+        if (node instanceof DataNode.Unrecorded group && !group.members().isEmpty()) {
+            early = examine(task, group.members());
+            node = new SourceGroup(draft).findNode(task);
+        }
+        if (early.isPresent()) {
+            return early.get();
+        }
+        if (node instanceof DataNode.Undecided undecided) {
+            return new Blocked(undecided.reason(), "");
+        }
+        SlotHistory slot = new SlotHistory(draft, task);
+        if (node instanceof DataNode.Recorded recorded) {
+            return placeWithData(slot, requirements, recorded);
         }
         if (!task.getNodeId().isEmpty()) {
-            return new Anywhere();
+            return check(task, index.get(task.getNodeId()).stream().toList(), List.of(), (nodes, search) -> nodes);
         }
-        if (use.volumes(task).stream()
-                .anyMatch(volume -> VolumeLocations.isTracked(volume)
-                        && !volume.getSearched()
-                        && (volume.getRestored() || !isFromEarlierVersion(volume)))) {
-            return new Searching();
+        if (!restored.copies().isEmpty()) {
+            return placeWithData(
+                    slot,
+                    requirements,
+                    new DataNode.Recorded(
+                            restored.copies().get(0).volume(),
+                            restored.copies().stream()
+                                    .map(RestoredVolumes.Copy::location)
+                                    .toList()));
         }
-        List<Volume> own = ownVolumesWithData(task);
-        if (own.isEmpty() && !restored.copies().isEmpty()) {
-            return placeWithRestoredData(restored.copies(), requirements);
+        return chooseNodes(slot, requirements, ((DataNode.Unrecorded) node).members());
+    }
+
+    /** Records the assigned task's node, and adds what the node must check. */
+    public Assignment assign(Task task, SourceCheck check) {
+        Task checked = task.toBuilder()
+                .setVolumeWarning(StartWarnings.of(task, draft))
+                .addAllRequiredVolumes(new VolumeUse(draft)
+                        .neededVolumes(task, task.getNodeId()).stream()
+                                .filter(HostPaths::isVolume)
+                                .map(Names::of)
+                                .toList())
+                .putAllExpectedDirectories(SourceCheck.expectedDirectories(draft, task))
+                .build();
+        Set<String> created = check.createdPaths(task.getNodeId());
+        searches.forget(task);
+        return new Assignment(
+                checked, RecordEdits.of(draft, task, () -> new SourceRecords(draft).assign(task, created)));
+    }
+
+    /** Finds the existing data of new sources. Returns a decision if the task must wait for the nodes. */
+    private Optional<Decision> examine(Task task, List<Task> users) {
+        Sources sources = new Sources(draft);
+        if (task.getNodeId().isEmpty()
+                && users.stream()
+                        .flatMap(user -> new VolumeUse(draft).volumes(user).stream())
+                        .anyMatch(volume -> VolumeLocations.isTracked(volume) && !volume.getSearched())) {
+            return Optional.of(new Searching());
         }
-        // After a restore of the swarm, the slot's last task may be older than the data on another node.
-        boolean decided = own.stream().noneMatch(Volume::getUndecided);
-        Optional<String> previousNodeId = new MountSources(view)
-                .lastNodeOfVolumes(task)
-                .or(() -> affinity.findPreviousTask(task).map(Task::getNodeId))
-                .filter(id -> decided);
-        Optional<PlacementNode> previous = (decided && affinity.hasLocalData(task)
-                        ? affinity.findPreviousNode(task, requirements)
-                        : Optional.<PlacementNode>empty())
-                .filter(node -> own.stream().allMatch(volume -> VolumeLocations.isCurrentOn(volume, node.nodeId())));
-        if (previous.isPresent()) {
-            return new OnNode(previous.get());
-        }
-        // An engine usually recovers soon, so even a task that could start without its data waits.
-        Optional<Node> unhealthy = previousNodeId
-                .filter(id -> affinity.hasLocalData(task)
-                        && own.stream().allMatch(volume -> VolumeLocations.isCurrentOn(volume, id)))
-                .flatMap(view.nodes()::get)
-                .filter(node -> PlacementNode.isAvailable(node) && !NodeRules.isHealthy(node));
-        if (unhealthy.isPresent()) {
-            return new Blocked(
-                    "the task's data is on node " + Names.of(unhealthy.get()) + ", which cannot start tasks: "
-                            + unhealthy.get().getDescription().getProblem(),
-                    unhealthy.get().getId());
-        }
-        Optional<Node> rebooting = affinity.findPreviousTask(task)
-                .filter(new DrainRules(view)::waitsForNode)
-                .flatMap(other -> view.nodes().get(other.getNodeId()));
-        if (rebooting.isPresent()) {
-            return new Blocked(
-                    "the task's data is on node " + Names.of(rebooting.get()) + ", which is rebooting",
-                    rebooting.get().getId());
-        }
-        Optional<Volume> unsearched = findUnsearchedVolume(task);
-        if (unsearched.isPresent()) {
-            return awaitSearch(unsearched.get());
-        }
-        List<Volume> needed = own.stream()
-                .filter(volume -> isNeeded(volume, task, previousNodeId, requirements))
+        List<Task> due = users.stream()
+                .filter(user -> sources.of(user).stream().anyMatch(source -> HostPathSurvey.isDue(user, source)))
                 .toList();
-        if (!needed.isEmpty()) {
-            return placeWithData(task, needed, previousNodeId, requirements);
-        }
-        return own.stream()
-                .flatMap(volume -> VolumeLocations.current(volume).stream())
-                .flatMap(location -> available(location, requirements).stream())
-                .findFirst()
-                .or(() -> findUnusedSharedData(task, requirements))
-                .<Decision>map(OnNode::new)
-                .orElseGet(Anywhere::new);
-    }
-
-    private RestoredVolumes restoredVolumes(Task task) {
-        // The other rules already keep a task with the volumes of its slot.
-        List<Volume> volumes = VolumeUse.mounts(task.getSpec()).stream()
-                        .allMatch(mount -> use.isSingleSlot(task, mount))
-                ? List.of()
-                : restoredByServiceId.computeIfAbsent(task.getServiceId(), id -> RestoredVolumes.find(task, view));
-        return new RestoredVolumes(task, volumes, use);
-    }
-
-    private Decision placeWithRestoredData(List<RestoredVolumes.Copy> copies, TaskRequirements requirements) {
-        RestoredVolumes.Copy first = copies.get(0);
-        return copies.stream()
-                .flatMap(copy -> available(copy.location(), requirements).stream())
-                .min(Comparator.comparingInt(node -> node.active(requirements.serviceId())))
-                .<Decision>map(OnNode::new)
-                .orElseGet(() -> new Blocked(
-                        explain(first.volume(), first.location(), requirements),
-                        first.location().getNodeId()));
-    }
-
-    private static Held held(Volume volume) {
-        String operation =
-                volume.hasPendingRestore() ? "restore" : volume.getLock().getOperation();
-        String obstacle = volume.getPendingRestore().getObstacle();
-        return new Held("waiting for the " + operation + " of volume " + Names.of(volume)
-                + (obstacle.isEmpty() ? "" : ": " + obstacle));
-    }
-
-    /** Finds a volume from an earlier version whose data may be on any node. */
-    private Optional<Volume> findUnsearchedVolume(Task task) {
-        return VolumeUse.mounts(task.getSpec()).stream()
-                .filter(mount -> use.isSingleSlot(task, mount))
-                .flatMap(mount -> use.volume(task, mount).stream())
-                .filter(volume -> VolumeLocations.isTracked(volume)
-                        && !volume.getSearched()
-                        && VolumeLocations.current(volume).isEmpty())
-                .findFirst();
-    }
-
-    private Decision awaitSearch(Volume volume) {
-        String name = Names.of(volume);
-        return view.nodes().all().stream()
-                .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN)
-                .map(Node::getDescription)
-                .filter(node -> node.getFeatureLevel() < FeatureLevel.VOLUME_DATA)
-                .map(NodeDescription::getHostname)
-                .min(Comparator.naturalOrder())
-                .<Decision>map(host -> new Blocked(
-                        "the data of volume " + name + " cannot be found until all nodes are upgraded, including "
-                                + host + "; " + new RecoveryAdvice(volume).startEmpty(),
-                        ""))
-                .orElseGet(Searching::new);
-    }
-
-    private static boolean isFromEarlierVersion(Volume volume) {
-        return VolumeLocations.policy(volume) == RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED;
-    }
-
-    private List<Volume> ownVolumesWithData(Task task) {
-        return use.ownVolumes(task).stream()
-                .filter(volume -> !VolumeLocations.current(volume).isEmpty())
-                .toList();
-    }
-
-    /** Returns whether the task must not start without the volume's data. */
-    private boolean isNeeded(Volume volume, Task task, Optional<String> previousNodeId, TaskRequirements requirements) {
-        List<Node> nodes = candidates(volume, previousNodeId).stream()
-                .flatMap(location -> view.nodes().get(location.getNodeId()).stream())
-                .toList();
-        boolean lost = nodes.stream().allMatch(node -> node.getStatus().getState() == NodeStatus.State.DOWN);
-        // Services that are constrained to different nodes may use one name for their separate data.
-        boolean belongsToOtherService = !nodes.isEmpty()
-                && nodes.stream()
-                        .noneMatch(node -> Constraint.allMet(
-                                requirements.nodeRequirements().constraints(), node))
-                && use.tasks(volume).stream()
-                        .anyMatch(
-                                other -> !other.getServiceId().equals(task.getServiceId()) && VolumeUse.isActive(other))
-                && new MountSources(view).lastNodeOfVolumes(task).isEmpty()
-                // A reader does not take the data from its only writer.
-                && (use.isWrittenByOtherService(volume, task)
-                        || VolumeUse.mounts(task.getSpec()).stream()
-                                .allMatch(mount -> mount.getReadonly()
-                                        || !use.volume(task, mount).equals(Optional.of(volume))))
-                && previousNodeId
-                        .filter(id -> VolumeLocations.isCurrentOn(volume, id))
-                        .isEmpty();
-        // A service can also begin to use a volume of which only another service has a copy on each node.
-        boolean hasNoOwner = nodes.size() > 1
-                && candidates(volume, previousNodeId).stream().allMatch(VolumeLocation::getPerNode)
-                && use.isUsedByOtherService(volume, task);
-        return volume.getSpec().getRelocate() != RelocatePolicy.EMPTY
-                && !hasNoOwner
-                && !(isFromEarlierVersion(volume) && lost)
-                && !belongsToOtherService;
-    }
-
-    private static List<VolumeLocation> candidates(Volume volume, Optional<String> previousNodeId) {
-        return VolumeLocations.candidates(volume, previousNodeId.orElse(""));
-    }
-
-    private Decision placeWithData(
-            Task task, List<Volume> needed, Optional<String> previousNodeId, TaskRequirements requirements) {
-        Volume first = needed.get(0);
-        List<VolumeLocation> complete = candidates(first, previousNodeId).stream()
-                .filter(location ->
-                        needed.stream().allMatch(volume -> VolumeLocations.isCurrentOn(volume, location.getNodeId())))
-                .toList();
-        if (complete.isEmpty()) {
-            return new Blocked(
-                    "the volumes are on different nodes: "
-                            + needed.stream()
-                                    .map(volume -> Names.of(volume) + " on "
-                                            + VolumeLocations.nodeName(candidates(volume, previousNodeId)
-                                                    .get(0)))
-                                    .collect(Collectors.joining(", "))
-                            + "; bring them together with \"volume move\"",
-                    "");
-        }
-        List<VolumeLocation> allowed = complete.stream()
-                .filter(location -> mayMeetConstraints(location, requirements))
-                .toList();
-        if (hasSeparateData(allowed)) {
-            String name = Names.of(first);
-            return new Blocked(
-                    "volume " + name + " has separate data on nodes "
-                            + allowed.stream()
-                                    .map(VolumeLocations::nodeName)
-                                    .sorted()
-                                    .collect(Collectors.joining(", "))
-                            + "; choose the data with \"volume update " + name + " --use-node NODE\""
-                            + (use.isWrittenByOtherService(first, task)
-                                    ? ", or only this service's node with a constraint"
-                                    : ""),
-                    "");
-        }
-        return complete.stream()
-                .flatMap(location -> available(location, requirements).stream())
-                .findFirst()
-                .or(() -> findDrainedNode(task, first, previousNodeId, requirements)
-                        .filter(node -> complete.stream()
-                                .anyMatch(copy -> copy.getNodeId().equals(node.nodeId()))))
-                .<Decision>map(OnNode::new)
-                .orElseGet(() -> new Blocked(
-                        explain(first, complete.get(0), requirements),
-                        complete.get(0).getNodeId()));
-    }
-
-    /** A slot that had no task on the drained node waits for the move instead, unless the move has failed. */
-    private Optional<PlacementNode> findDrainedNode(
-            Task task, Volume volume, Optional<String> previousNodeId, TaskRequirements requirements) {
-        return index.get(volume.getMove().getFromNodeId())
-                .filter(node -> DrainRules.hasFailed(volume) || previousNodeId.equals(Optional.of(node.nodeId())))
-                .filter(node -> new DrainRules(view).mayStart(task, node.nodeId())
-                        && NodeFilter.acceptsIfAvailable(node, requirements));
-    }
-
-    private boolean mayMeetConstraints(VolumeLocation location, TaskRequirements requirements) {
-        return view.nodes()
-                .get(location.getNodeId())
-                .map(node -> Constraint.allMet(requirements.nodeRequirements().constraints(), node))
-                .orElse(true);
-    }
-
-    private static boolean hasSeparateData(List<VolumeLocation> locations) {
-        return locations.stream()
-                .skip(1)
-                .anyMatch(other ->
-                        !VolumeLocations.isSameDirectory(locations.get(0).getData(), other.getData()));
-    }
-
-    private Optional<PlacementNode> available(VolumeLocation location, TaskRequirements requirements) {
-        return index.get(location.getNodeId())
-                .filter(node -> NodeFilter.findRejecting(node, requirements).isEmpty());
-    }
-
-    /** Finds a node that has data of a volume that replicas share, and no task of the service. */
-    private Optional<PlacementNode> findUnusedSharedData(Task task, TaskRequirements requirements) {
-        if (!requirements.spreadLabels().isEmpty()) {
+        if (due.isEmpty()) {
             return Optional.empty();
         }
-        for (Volume volume : affinity.localVolumes(task)) {
-            Iterator<VolumeLocation> locations = untriedLocations.computeIfAbsent(
-                    volume.getId(), id -> VolumeLocations.current(volume).iterator());
-            while (locations.hasNext()) {
-                Optional<PlacementNode> node = available(locations.next(), requirements)
-                        .filter(found -> found.active(task.getServiceId()) == 0);
-                if (node.isPresent()) {
-                    return node;
+        // After an election, the nodes must connect first.
+        Optional<MountSearch> search = Optional.of(draft.nodes().all())
+                .filter(all -> all.stream().noneMatch(node -> node.getStatus().getState() == NodeStatus.State.UNKNOWN))
+                .flatMap(all -> searches.find(task, all, searchedNames(users)));
+        if (search.isEmpty()) {
+            return Optional.of(new Searching());
+        }
+        for (Task user : due) {
+            for (Source source : sources.of(user)) {
+                Optional<Node> silent = new HostPathSurvey(draft, search.get()).findSilentNode(user, source);
+                if (silent.isPresent()) {
+                    return Optional.of(new Blocked(WaitReasons.silentNode(source, silent.get()), ""));
                 }
             }
+            surveys.accept(RecordEdits.of(draft, user, () -> HostPathSurvey.apply(draft, search.get(), user)));
         }
         return Optional.empty();
     }
 
-    private String explain(Volume volume, VolumeLocation location, TaskRequirements requirements) {
-        String name = Names.of(volume);
-        String where = "the data of volume " + name + " is on node " + VolumeLocations.nodeName(location);
-        RecoveryAdvice advice = new RecoveryAdvice(volume);
-        String rejoined = "if the host has joined as a new node, use \"volume update " + name + " --use-node NODE\"; ";
-        Optional<PlacementNode> info = index.get(location.getNodeId());
-        if (info.isEmpty()) {
-            return where + ", which was removed; if the host still exists, join it again; " + rejoined + advice.all();
-        }
-        Node node = info.get().node();
-        if (node.getStatus().getState() != NodeStatus.State.READY) {
-            return where + ", which is down; the task starts when the host returns; " + rejoined + advice.all();
-        }
-        if (VolumeLocations.isMoving(volume)) {
-            return where + ", and is being moved";
-        }
-        String obstacle =
-                switch (node.getSpec().getAvailability()) {
-                    case DRAIN -> "is drained";
-                    case PAUSE -> "is paused";
-                    default ->
-                        "cannot take the task: " + new FilterRejections(List.of(info.get()), requirements).explain();
-                };
-        String failure = DrainRules.hasFailed(volume)
-                ? "; the move failed: " + volume.getMove().getError()
-                : "";
-        String move = VolumeLocations.isTracked(volume)
-                ? "to move the data, run \"volume move " + name + " --to NODE\"; "
-                : "";
-        String activate = PlacementNode.isAvailable(node)
-                ? ""
-                : "to use the node, run \"node update --availability active " + Names.of(node) + "\"; ";
-        return where + ", which " + obstacle + failure + "; " + activate + move + advice.startEmpty();
+    private Set<String> searchedNames(List<Task> tasks) {
+        return tasks.stream()
+                .flatMap(task -> SourceCheck.names(draft, task).stream())
+                .collect(Collectors.toSet());
     }
 
-    /** Returns the names of the volumes that the assigned task's node must not replace with empty volumes. */
-    public static List<String> requiredVolumes(Task task, View view) {
-        return new VolumeUse(view)
-                .neededVolumes(task, task.getNodeId()).stream().map(Names::of).toList();
+    private RestoredVolumes restoredVolumes(Task task) {
+        VolumeUse use = new VolumeUse(draft);
+        // The other rules already keep a task with the volumes of its slot.
+        List<Volume> volumes = VolumeUse.mounts(task.getSpec()).stream()
+                        .allMatch(mount -> use.isSingleSlot(task, mount))
+                ? List.of()
+                : restoredByServiceId.computeIfAbsent(task.getServiceId(), id -> RestoredVolumes.find(task, draft));
+        return new RestoredVolumes(task, volumes, use);
     }
 
-    /** Returns the warning for an assigned task whose node lacks data that the slot used before; empty for none. */
-    public static String warning(Task task, View view) {
-        return new VolumeUse(view)
-                .ownVolumes(task).stream()
-                        .flatMap(volume -> warning(volume, task).stream())
-                        .distinct()
-                        .collect(Collectors.joining("; "));
+    private Decision placeWithData(SlotHistory slot, TaskRequirements requirements, DataNode.Recorded recorded) {
+        Task task = slot.task();
+        List<PlacementNode> nodes = recorded.locations().stream()
+                .flatMap(location -> index.get(location.getNodeId()).stream())
+                .filter(node -> task.getNodeId().isEmpty() || task.getNodeId().equals(node.nodeId()))
+                .filter(node ->
+                        slot.fits(node, requirements) || startsOnDrainedNode(slot, recorded, node, requirements))
+                .toList();
+        VolumeLocation location = recorded.locations().get(0);
+        return nodes.isEmpty()
+                ? new Blocked(
+                        new WaitReasons(draft, index).unavailableData(task, recorded.volume(), location, requirements),
+                        location.getNodeId())
+                : check(task, nodes, List.of(), (usable, search) -> usable);
     }
 
-    private static Optional<String> warning(Volume volume, Task task) {
-        String name = Names.of(volume);
-        String without = "started without the data of volume " + name + ", which ";
-        Optional<VolumeLocation> here = VolumeLocations.find(volume, task.getNodeId());
-        if (!VolumeLocations.isCurrentOn(volume, task.getNodeId())) {
-            return dataLeftBehind(volume, task)
-                    .map(location -> without + "is on node " + VolumeLocations.nodeName(location))
-                    .or(() -> here.filter(
-                                    location -> location.getData().getMarker().hasOutdatedAt())
-                            .map(location -> "started on outdated data of volume " + name));
+    /** A slot that had no task on the drained node waits for the move instead, unless the move has failed. */
+    private boolean startsOnDrainedNode(
+            SlotHistory slot, DataNode.Recorded recorded, PlacementNode node, TaskRequirements requirements) {
+        return (DrainRules.hasFailed(recorded.volume()) || slot.wasOn(node))
+                && new DrainRules(draft).mayStart(slot.task(), node.nodeId())
+                && NodeFilter.acceptsIfAvailable(node, requirements);
+    }
+
+    private Decision chooseNodes(SlotHistory slot, TaskRequirements requirements, List<Task> members) {
+        Task task = slot.task();
+        NodePreferences preferences = new NodePreferences(slot, failures, requirements, members);
+        Optional<Blocked> returning = preferences.findReturningNode(index);
+        if (returning.isPresent()) {
+            return returning.get();
         }
-        // With the other policies, the node rejects the task.
-        if (volume.getSpec().getRelocate() == RelocatePolicy.EMPTY
-                && here.filter(VolumeLocations::isUnusable).isPresent()) {
-            return here.map(location -> without
-                    + (location.getData().getExists() ? "has left node " : "was deleted on node ")
-                    + VolumeLocations.nodeName(location));
-        }
-        return volume.getRestored() || volume.getUndecided()
-                ? Optional.of(
-                        "the swarm was restored or forced to a new cluster, and another node may have newer data of volume "
-                                + name)
-                : Optional.empty();
+        List<PlacementNode> suitable = index.all().stream()
+                .filter(node -> preferences.isOwn(node)
+                        ? slot.fits(node, requirements)
+                        : NodeFilter.findRejecting(node, requirements).isEmpty())
+                .toList();
+        List<PlacementNode> permitted = suitable.stream()
+                .filter(node ->
+                        members.stream().allMatch(member -> Outdated.meetsConstraints(node.node(), member.getSpec())))
+                .toList();
+        return permitted.isEmpty() && !suitable.isEmpty()
+                ? new Blocked(
+                        WaitReasons.noCommonNode(
+                                new SourceGroup(draft).required(task).get(0)),
+                        "")
+                : check(task, permitted, members, preferences::select);
     }
 
-    private static Optional<VolumeLocation> dataLeftBehind(Volume volume, Task task) {
-        return VolumeLocations.current(volume).stream()
-                .findFirst()
-                .or(() -> VolumeLocations.inState(volume, VolumeLocation.State.OUTDATED).stream()
-                        .filter(location -> !location.getNodeId().equals(task.getNodeId()))
-                        .reduce((older, newer) -> newer));
+    /** Leaves out the nodes that lack a source. */
+    private Decision check(
+            Task task,
+            List<PlacementNode> nodes,
+            List<Task> members,
+            BiFunction<List<PlacementNode>, MountSearch, List<PlacementNode>> preference) {
+        List<Node> known = nodes.stream()
+                .filter(PlacementNode::isKnown)
+                .map(PlacementNode::node)
+                .toList();
+        if (known.isEmpty()) {
+            return new Anywhere();
+        }
+        Optional<MountSearch> search = searches.find(
+                task,
+                known,
+                searchedNames(Stream.concat(Stream.of(task), members.stream()).toList()));
+        if (search.isEmpty()) {
+            return new Searching();
+        }
+        SourceCheck check = new SourceCheck(draft, search.get(), task);
+        Map<String, SourceCheck.Problem> problems =
+                check.findProblems(known.stream().map(Node::getId).toList());
+        List<PlacementNode> usable = nodes.stream()
+                .filter(node -> !problems.containsKey(node.nodeId()))
+                .toList();
+        if (!usable.isEmpty()) {
+            return new Among(preference.apply(usable, search.get()), check);
+        }
+        return problems.values().stream().allMatch(problem -> problem.cause() == SourceCheck.Cause.REJECTED)
+                ? new Among(nodes, check)
+                : new Blocked(check.explain(problems.values()), "");
     }
 }

@@ -4,15 +4,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Ids;
-import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
@@ -28,13 +26,11 @@ import org.skep.protocol.volume.VolumeMove;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.store.Store;
 import org.skep.store.View;
-import org.skep.store.placement.MountSearch;
 import org.skep.store.placement.NodeFilter;
 import org.skep.store.placement.PlacementNode;
-import org.skep.store.placement.SourceCopies;
+import org.skep.store.placement.SourceCheck;
 import org.skep.store.placement.TaskRequirements;
 import org.skep.store.volume.DrainRules;
-import org.skep.store.volume.MountSources;
 import org.skep.store.volume.VolumeIndexes;
 import org.skep.store.volume.VolumeLease;
 import org.skep.store.volume.VolumeUse;
@@ -160,30 +156,23 @@ public final class DrainMoves {
                 .setFromNodeId(source.getId())
                 .setDrain(true)
                 .setError(last.getError());
-        Map<Task, MountSearch> found = new HashMap<>();
-        List<Task> withSources = tasks.stream()
-                .filter(task -> !new MountSources(view).required(task).isEmpty())
-                .toList();
-        withSources.forEach(task -> searches.find(task, view).ifPresent(search -> found.put(task, search)));
-        if (found.size() < withSources.size()) {
+        Optional<String> obstacle = findVersionObstacle(source, view).or(() -> tasks.stream()
+                .flatMap(task -> new DrainRules(view).findMoveObstacle(task, source.getId()).stream())
+                .findFirst());
+        List<SourceCheck> checks = new ArrayList<>();
+        for (Task task : tasks) {
+            searches.find(task, view.nodes().all(), obstacle.isEmpty() ? SourceCheck.names(view, task) : Set.of())
+                    .ifPresent(search -> checks.add(new SourceCheck(view, search, task)));
+        }
+        if (checks.size() < tasks.size()) {
             return;
         }
         // A repeated drain must find a directory that the user has just copied.
-        withSources.forEach(searches::forget);
-        Function<PlacementNode, Optional<String>> missingSource = node -> withSources.stream()
-                .map(task -> new SourceCopies(view, found.get(task), task))
-                .flatMap(copies ->
-                        copies.findMissing(node.nodeId()).map(missing -> copies.explainMissing(missing, "")).stream())
+        tasks.stream().filter(any -> obstacle.isEmpty()).forEach(searches::forget);
+        Function<PlacementNode, Optional<String>> missingSource = node -> checks.stream()
+                .flatMap(check -> check.findProblems(List.of(node.nodeId())).values().stream()
+                        .map(problem -> check.explain(List.of(problem))))
                 .findFirst();
-        Optional<String> obstacle = findVersionObstacle(source, view)
-                .or(() -> tasks.stream()
-                        .flatMap(task -> new DrainRules(view).findMoveObstacle(task, source.getId()).stream())
-                        .findFirst())
-                .or(() -> group.stream()
-                        .filter(VolumeLocations::hasDriverData)
-                        .findFirst()
-                        .map(volume ->
-                                "a task also needs volume " + Names.of(volume) + ", whose data Skep cannot move"));
         List<PlacementNode> suitable = obstacle.isEmpty() ? destinations(group, tasks, view) : List.of();
         Optional<PlacementNode> destination = suitable.stream()
                 .filter(node -> missingSource.apply(node).isEmpty())

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDefaults;
@@ -11,7 +12,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
-import org.skep.store.volume.MountSource;
+import org.skep.store.volume.Sources;
 import org.skep.store.volume.VolumeUse;
 
 /**
@@ -22,7 +23,7 @@ public final class PreviousWriters {
     private static final TableIndex<Task> WRITERS =
             TableIndex.of(task -> task.getSpec().getContainer().getMountsList().stream()
                     .filter(mount -> !mount.getReadonly() && VolumeUse.isLive(task))
-                    .map(mount -> MountSource.normalize(mount.getSource())));
+                    .map(mount -> HostPaths.normalize(mount.getSource())));
 
     private final View view;
     private final Map<String, List<Task>> removedBySource = new HashMap<>();
@@ -33,17 +34,17 @@ public final class PreviousWriters {
 
     /** Returns a task that must stop first. */
     public Optional<Task> find(Task task) {
-        VolumeUse use = new VolumeUse(view);
+
         boolean startsFirst = view.services()
                 .get(task.getServiceId())
                 .map(Service::getSpec)
                 .filter(spec -> ServiceDefaults.startsFirst(spec.getUpdate(), spec))
                 .isPresent();
         return task.getSpec().getContainer().getMountsList().stream()
-                .filter(mount -> !startsFirst && use.writesData(task, mount))
+                .filter(mount -> !startsFirst && new Sources(view).writesData(task, mount))
                 .flatMap(mount ->
                         removedBySource
-                                .computeIfAbsent(MountSource.normalize(mount.getSource()), this::removedWriters)
+                                .computeIfAbsent(HostPaths.normalize(mount.getSource()), this::removedWriters)
                                 .stream()
                                 .filter(old -> !old.getServiceId().equals(task.getServiceId())
                                         || old.getDesiredState() == TaskState.REMOVE

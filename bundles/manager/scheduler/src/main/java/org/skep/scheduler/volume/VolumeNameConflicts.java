@@ -33,7 +33,7 @@ record VolumeNameConflicts(VolumeUse use) {
     /** A service that already has data under the name keeps running. */
     private boolean wasUsed(Task task, String name) {
         return use.view().tasks().inSlot(task.getServiceId(), task.getSlot()).stream()
-                .filter(VolumeRecorder::hasStarted)
+                .filter(VolumeUse::hasStarted)
                 .flatMap(other -> VolumeUse.mounts(other.getSpec()).stream().map(mount -> use.name(other, mount)))
                 .anyMatch(Optional.of(name)::equals);
     }

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import org.skep.agent.task.TaskAttachments;
 import org.skep.agent.volume.HelperProcess;
 import org.skep.agent.volume.ModificationTimes;
+import org.skep.agent.volume.NodeVolumes;
 import org.skep.api.SkepException;
 import org.skep.protocol.Times;
 import org.skep.protocol.volume.VolumeData;
@@ -38,13 +39,14 @@ public record VolumeReporter(TaskAttachments attachments) {
                 if (query.getMeasure() && data.getExists()) {
                     measure(name, data);
                 }
-                report.putVolumes(name, data.build());
+                report.putVolumes(name, data.build()).putDirectories(name, NodeVolumes.directoryOf(data.build()));
             }
             for (String path : query.getPathsList()) {
                 // With the lock, a file system that hangs blocks only one thread, however often the leader asks.
                 attachments.withUsers(path, none -> report.putPaths(
                                 path, attachments.volumes().describe(Path.of(path)))
-                        .putPathIds(path, attachments.volumes().identify(Path.of(path))));
+                        .putPathIds(path, attachments.volumes().identify(Path.of(path)))
+                        .putDirectories(path, attachments.volumes().directoryOfPath(Path.of(path))));
             }
         } catch (RuntimeException | LinkageError e) {
             LOG.debug("cannot report on volumes", e);

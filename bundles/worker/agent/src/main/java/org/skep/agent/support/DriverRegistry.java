@@ -24,6 +24,7 @@ import org.skep.api.node.NodeConfig;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.api.util.DriverTable;
 import org.skep.api.volume.VolumeDriver;
+import org.skep.protocol.VolumeLocations;
 
 /**
  * Tracks the runtime, volume and network drivers of this node. Bundles can register and unregister drivers at any time.
@@ -60,7 +61,9 @@ public final class DriverRegistry {
     public void addVolumeDriver(VolumeDriver driver, Map<String, Object> properties) {
         synchronized (this) {
             volumeDrivers.add(driver, properties);
-            if (String.valueOf(properties.get(VolumeDriver.LOCAL_DATA)).equals("true")) {
+            // The options of the driver local decide where its data is.
+            if (!String.valueOf(properties.get(VolumeDriver.LOCAL_DATA)).equals("false")
+                    && !name(properties).equals(VolumeLocations.LOCAL_DRIVER)) {
                 localDataDrivers.add(name(properties));
             } else if (volumeDrivers.byBundle(name(properties)).size() == 1) {
                 localDataDrivers.remove(name(properties));

@@ -20,6 +20,8 @@ final class TaskActions {
     private enum Container {
         UNCHECKED,
         PREPARED,
+        /** The sources were present directly before the start. */
+        CHECKED,
         STARTED,
         /** The exit will be reported. */
         WATCHED,
@@ -43,6 +45,11 @@ final class TaskActions {
 
     void onRuntimeRemoved() {
         container = Container.UNCHECKED;
+    }
+
+    /** Whether an earlier daemon run has started the task. */
+    boolean wasAdopted() {
+        return container != Container.STARTED;
     }
 
     boolean isWatched() {
@@ -81,7 +88,13 @@ final class TaskActions {
                     // A previous daemon run prepared the task. Its container and mounts may be gone.
                     prepare();
                 }
+                if (container == Container.PREPARED) {
+                    // The task may have waited for a long time since its preparation.
+                    context.attachments().sources().check(record);
+                    container = Container.CHECKED;
+                }
                 controllerHandle.controller().start();
+                context.attachments().sources().addMissing(record);
                 Optional<TaskExit> exit = controllerHandle.exit();
                 if (exit.isPresent()) {
                     // The task has already exited. Do not report RUNNING, because the managers would then stop the task
@@ -102,6 +115,7 @@ final class TaskActions {
                                 new TaskExit(-1, "its container or process no longer exists on this node"));
                     }
                     context.attachments().networks().notifyConnected(record.content());
+                    context.attachments().sources().addMissing(record);
                 }
             }
             case STOP -> {
@@ -116,6 +130,7 @@ final class TaskActions {
 
     private void prepare() throws InterruptedException {
         context.attachments().attach(record);
+        context.attachments().sources().check(record);
         if (context.secretFiles().provide(record)) {
             // An earlier controller has a task description without the secrets.
             controllerHandle.reset();

@@ -418,7 +418,9 @@ public final class TaskManager {
 
     /** Reports that a status from an earlier boot still holds, as it can for a task on a remote engine. */
     private void confirmStatus() {
-        if (!status().getBootId().equals(record.currentBootId())) {
+        // The adoption may have added the directories.
+        if (!status().getBootId().equals(record.currentBootId())
+                || actions.wasAdopted() && status().getDirectoriesCount() > 0) {
             record.setStatus(
                     status().toBuilder().setBootId(record.currentBootId()).build());
             onStatusChange.accept(status());

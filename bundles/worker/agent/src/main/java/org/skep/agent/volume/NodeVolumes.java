@@ -14,6 +14,7 @@ import org.skep.agent.support.DependencyUnavailableException;
 import org.skep.agent.support.DriverRegistry;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
+import org.skep.api.runtime.PathIdentity;
 import org.skep.api.runtime.PathStatus;
 import org.skep.api.runtime.RuntimeVolume;
 import org.skep.api.runtime.RuntimeVolumes;
@@ -22,6 +23,7 @@ import org.skep.api.volume.VolumeDescription;
 import org.skep.api.volume.VolumeDriver;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.HostPathState;
+import org.skep.protocol.volume.SourceDirectory;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeDataOrBuilder;
 
@@ -111,11 +113,35 @@ public record NodeVolumes(DriverRegistry drivers) {
     /** Reports on the source of a bind mount. */
     public HostPathState describe(Path path) throws InterruptedException {
         Optional<RuntimeVolumes> engine = engine();
-        return switch (engine.isPresent() ? engine.get().findPath(path) : PathStatus.of(path)) {
+        return state(engine.isPresent() ? engine.get().findPath(path) : PathStatus.of(path));
+    }
+
+    public static HostPathState state(PathStatus status) {
+        return switch (status) {
             case MISSING -> HostPathState.PATH_MISSING;
             case EMPTY -> HostPathState.PATH_EMPTY;
             case PRESENT -> HostPathState.PATH_PRESENT;
         };
+    }
+
+    public SourceDirectory directoryOfPath(Path path) {
+        return directory(engine().map(found -> found.describePath(path)).orElseGet(() -> PathIdentity.of(path)))
+                .toBuilder()
+                .setNetwork(identify(path).equals(SharedPaths.NETWORK))
+                .build();
+    }
+
+    public static SourceDirectory directoryOf(VolumeData volume) {
+        return volume.getDirectory().isEmpty()
+                ? SourceDirectory.getDefaultInstance()
+                : directory(PathIdentity.of(Path.of(volume.getDirectory())));
+    }
+
+    public static SourceDirectory directory(PathIdentity identity) {
+        return SourceDirectory.newBuilder()
+                .setInode(identity.inode())
+                .setMountPoint(identity.mountPoint())
+                .build();
     }
 
     public String identify(Path path) {

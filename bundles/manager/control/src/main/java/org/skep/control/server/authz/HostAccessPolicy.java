@@ -16,7 +16,6 @@ import org.skep.protocol.Driver;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
-import org.skep.protocol.NetworkIsolation;
 import org.skep.protocol.Node;
 import org.skep.protocol.PreStartStep;
 import org.skep.protocol.Privileges;
@@ -154,7 +153,8 @@ public record HostAccessPolicy(View view, StackScope scope) {
                                 .get(attachment.getTarget())
                                 .or(() -> view.networks().named(attachment.getTarget()))
                                 .stream())
-                        .filter(network -> NetworkIsolation.of(network) == Network.Isolation.HOST_ACCESS)
+                        .filter(network -> network.getIsolation() != Network.Isolation.ISOLATED
+                                && network.getIsolation() != Network.Isolation.UNDECLARED)
                         .map(network -> "host networking (network " + Names.of(network) + ")")
                         .findFirst())
                 .or(() -> nodes.get()
@@ -309,7 +309,7 @@ public record HostAccessPolicy(View view, StackScope scope) {
 
     /** A network with addresses of a host's own networks takes over the routes to those addresses. */
     boolean isIsolated(Network network) {
-        return NetworkIsolation.of(network) == Network.Isolation.ISOLATED
+        return network.getIsolation() == Network.Isolation.ISOLATED
                 && network.getSpec().getIpam().getConfigsList().stream().noneMatch(config -> view.nodes().all().stream()
                         .anyMatch(node -> HostRoutes.overlap(
                                 node.getDescription().getNetworking().getSubnetsList(), config.getSubnet())));

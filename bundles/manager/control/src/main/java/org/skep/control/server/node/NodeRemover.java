@@ -15,7 +15,6 @@ import org.skep.protocol.Times;
 import org.skep.store.Dependents;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
-import org.skep.store.volume.NodePaths;
 
 /**
  * Removes a node in one transaction: revokes the node's certificate and marks the node's unfinished tasks as orphaned.
@@ -31,7 +30,7 @@ record NodeRemover(Set<String> members, Instant now) {
                 .filter(Dependents::mayRun)
                 .map(this::orphaned)
                 .forEach(tx::update);
-        NodePaths.keep(tx, node);
+
         tx.delete(Kind.NODE, node.getId());
     }
 

@@ -29,6 +29,7 @@ import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.advice.RecoveryAdvice;
 import org.skep.protocol.control.Explanation;
 import org.skep.protocol.placement.Constraint;
+import org.skep.protocol.value.ShellWords;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.Capacity;
 import org.skep.store.View;
@@ -151,11 +152,11 @@ final class ServiceExplainer {
             lines.add("WARNING: " + task.getVolumeWarning());
         }
         for (Volume volume : new VolumeUse(view).ownVolumes(task, task.getNodeId())) {
-            String name = Names.of(volume);
-            lines.add("runs on the node with the data of volume " + name);
+            String name = ShellWords.quote(Names.of(volume));
+            lines.add("runs on the node with the data of " + VolumeLocations.describe(volume));
             VolumeLocations.inState(volume, VolumeLocation.State.OUTDATED).stream()
                     .map(VolumeLocations::nodeName)
-                    .forEach(node -> lines.add("node " + node + " has other data of volume " + name
+                    .forEach(node -> lines.add("node " + node + " has other data of " + VolumeLocations.describe(volume)
                             + "; to use that data, run \"volume update " + name + " --use-node " + node + "\""));
         }
         return lines;

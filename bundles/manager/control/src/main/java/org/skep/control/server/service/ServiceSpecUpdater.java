@@ -9,7 +9,6 @@ import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.store.JobVersions;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
-import org.skep.store.volume.MountRecords;
 import org.skep.store.volume.VolumeUse;
 
 /**
@@ -68,19 +67,6 @@ public final class ServiceSpecUpdater {
                 && (service.getUpdateStatus().hasChecks()
                         || service.getUpdateStatus().getImage().getMissing())
                 && !service.hasRetainedSpec();
-    }
-
-    /**
-     * Whether a service has no replicas, and its paused update leaves a directory. The user then copies the directory, so
-     * the old revision must not start again on the old node.
-     */
-    static boolean isStoppedForMove(View view, Service service) {
-        return service.getSpec().getReplicated().getReplicas() == 0
-                && service.getUpdateStatus().getImage().getMissing()
-                && new MountRecords(view)
-                        .leavingWarnings(service.getPreviousSpec(), service)
-                        .findAny()
-                        .isPresent();
     }
 
     static boolean onlyScales(ServiceSpec before, ServiceSpec after) {

@@ -61,6 +61,7 @@ public record ServiceWriter(
         ServiceResolver.check(id, before, after, view);
         ServiceDependencyValidator.check(before, after, view);
         CanaryValidator.check(after, view);
+        VolumeMountValidator.checkRelocateLabel(before, after);
         volumes.check(after, view);
         mesh.check(before, after, view);
     }
@@ -100,8 +101,7 @@ public record ServiceWriter(
         boolean same = spec.equals(service.getSpec());
         boolean staysPaused = independent
                 && ServiceSpecUpdater.isRejected(service)
-                && ServiceSpecUpdater.onlyScales(service.getSpec(), spec)
-                && !ServiceSpecUpdater.isStoppedForMove(tx, service);
+                && ServiceSpecUpdater.onlyScales(service.getSpec(), spec);
         if (staysPaused || ServiceSpecUpdater.keepsUpdateRunning(service, spec)) {
             RollbackTarget.amend(changed.setSpec(spec), service.getSpec(), independent);
             ManagedScaling.recordChange(changed, service, spec);

@@ -67,7 +67,10 @@ record FoundCopies(View view, String name, Map<String, VolumeReport> reports) {
             for (VolumeLocation old : volume.getLocationsList()) {
                 if (old.getHostname().equals(node.getDescription().getHostname())
                         && !reports.containsKey(old.getNodeId())) {
-                    followed = withLocation(VolumeLocations.without(followed, old.getNodeId()), node, old.getState());
+                    Volume renamed = VolumeLocations.with(
+                            VolumeLocations.without(followed, old.getNodeId()),
+                            old.toBuilder().setNodeId(node.getId()).build());
+                    followed = withLocation(renamed, node, old.getState());
                 }
             }
         }
@@ -144,14 +147,13 @@ record FoundCopies(View view, String name, Map<String, VolumeReport> reports) {
     }
 
     private Volume withLocation(Volume volume, Node node, VolumeLocation.State state) {
+        Volume changed = VolumeLocations.with(volume, node, state);
         return VolumeLocations.with(
-                volume,
-                VolumeLocations.location(
-                        node,
-                        state,
-                        data(node).toBuilder()
-                                .clearInUse()
-                                .clearOtherContainers()
-                                .build()));
+                changed,
+                VolumeLocations.find(changed, node.getId()).orElseThrow().toBuilder()
+                        // The data may have been restored or moved back since the record was written.
+                        .clearDirectory()
+                        .setData(data(node).toBuilder().clearInUse().clearOtherContainers())
+                        .build());
     }
 }

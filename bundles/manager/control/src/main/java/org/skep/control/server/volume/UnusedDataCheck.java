@@ -7,6 +7,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.check.Finding;
 import org.skep.api.check.SwarmCheck;
 import org.skep.control.server.ManagerStore;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.Names;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.VolumeLocation;
@@ -32,6 +33,7 @@ public final class UnusedDataCheck implements SwarmCheck {
     public List<Finding> run() {
         View view = store.localView();
         return view.volumes().all().stream()
+                .filter(HostPaths::isVolume)
                 .flatMap(volume -> VolumeLocations.inState(volume, VolumeLocation.State.OUTDATED).stream()
                         .filter(copy -> view.nodes().get(copy.getNodeId()).isPresent())
                         // Several nodes may mount the same data from a device or a plug-in.

@@ -6,6 +6,7 @@ import org.skep.control.support.ErrorValues;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Mount;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.placement.BindMounts;
 import org.skep.store.View;
 
 /** Validates the driver and options of the named volumes that a service mounts. */
@@ -33,6 +34,20 @@ public record VolumeMountValidator(ManagerDriverRegistry drivers) {
                     "INVALID_MOUNT",
                     "volume " + volume + " has the driver " + driver + ", not " + ErrorValues.sanitize(requested),
                     "omit volume-driver");
+        }
+    }
+
+    /** A stored value stays valid, so that its service can still be updated. */
+    public static void checkRelocateLabel(ServiceSpec before, ServiceSpec after) {
+        String label = BindMounts.RELOCATE_LABEL;
+        String value = after.getAnnotations().getLabelsOrDefault(label, BindMounts.EMPTY);
+        if (!value.equals(BindMounts.EMPTY)
+                && !value.equals(before.getAnnotations().getLabelsOrDefault(label, null))) {
+            throw SkepException.user(
+                    "INVALID_LABEL",
+                    "invalid value \"" + ErrorValues.sanitize(value) + "\" of label " + label + " of service "
+                            + after.getAnnotations().getName(),
+                    "use " + label + "=" + BindMounts.EMPTY + ", or remove the label");
         }
     }
 }

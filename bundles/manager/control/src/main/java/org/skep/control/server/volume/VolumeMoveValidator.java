@@ -11,6 +11,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.advice.RecoveryAdvice;
 import org.skep.store.View;
 import org.skep.store.placement.ReplacementCheck;
 import org.skep.store.placement.VolumeReplacement;
@@ -22,8 +23,10 @@ public record VolumeMoveValidator(View view) {
     public static void requireTracked(Volume volume) {
         if (!VolumeLocations.isTracked(volume)) {
             throw refused(
-                    "Skep does not manage the data of volume " + Names.of(volume),
-                    "this applies only to the driver local without options");
+                    "Skep does not manage the data of " + VolumeLocations.describe(volume),
+                    volume.hasHostPath()
+                            ? new RecoveryAdvice(volume).copyPath()
+                            : "this applies only to the driver local without options");
         }
     }
 
@@ -45,7 +48,7 @@ public record VolumeMoveValidator(View view) {
                 for (Volume other : use.neededVolumes(task, task.getNodeId())) {
                     if (!other.getId().equals(volume.getId()) && !VolumeLocations.isCurrentOn(other, node.getId())) {
                         throw refused(
-                                "task " + TaskNames.of(task) + " also needs volume " + Names.of(other)
+                                "task " + TaskNames.of(task) + " also needs " + VolumeLocations.describe(other)
                                         + ", which is not on node " + Names.of(node),
                                 "use \"volume move\", or scale the service to 0 first");
                     }

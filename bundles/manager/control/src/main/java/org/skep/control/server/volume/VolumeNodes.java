@@ -18,6 +18,8 @@ import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.session.NodeRequestBroker;
+import org.skep.protocol.volume.HostPathState;
+import org.skep.protocol.volume.SourceDirectory;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeQuery;
 import org.skep.protocol.volume.VolumeReport;
@@ -67,6 +69,20 @@ public record VolumeNodes(NodeRequestBroker broker, Work whileWaiting) {
             throw failure(node, "the request was interrupted");
         }
         return report.getVolumesOrThrow(name);
+    }
+
+    record PathReport(HostPathState state, SourceDirectory directory) {}
+
+    PathReport queryPath(Node node, String path) throws InterruptedException {
+        VolumeReport report = ask(
+                        node,
+                        ReachRequest.newBuilder()
+                                .setVolumeQuery(VolumeQuery.newBuilder().addPaths(path)))
+                .getVolumeReport();
+        check(node, report.getProblem());
+        return new PathReport(
+                report.getPathsOrDefault(path, HostPathState.PATH_UNKNOWN),
+                report.getDirectoriesOrDefault(path, SourceDirectory.getDefaultInstance()));
     }
 
     /** Returns the node's report on a volume whose data is about to be replaced or moved while its tasks are stopped. */

@@ -80,6 +80,7 @@ public final class VolumeOperations implements ControlMethods {
         api.addUnary(ControlGrpc.getUpdateVolumeMethod(), this::update);
     }
 
+    /** Includes the records of host paths, which the client leaves out of its list of volumes. */
     public List<Volume> list() {
         return store.view().volumes().all().stream()
                 .sorted(Comparator.comparing(Names::of))
@@ -172,7 +173,6 @@ public final class VolumeOperations implements ControlMethods {
         return changed;
     }
 
-    /** Only new volumes get the default, because an unspecified policy marks a volume from an earlier version. */
     private static Volume withDefaultPolicy(Volume volume) {
         return VolumeLocations.isTracked(volume)
                         && volume.getSpec().getRelocate() == RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED
@@ -187,9 +187,7 @@ public final class VolumeOperations implements ControlMethods {
     }
 
     public Volume update(UpdateVolumeRequest request) {
-        Volume volume = get(request.getReference());
-        new VolumeUpdater(store).update(volume, request);
-        return get(volume.getId());
+        return new VolumeUpdater(store).update(request);
     }
 
     /**

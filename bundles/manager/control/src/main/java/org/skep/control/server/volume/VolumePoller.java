@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
 public final class VolumePoller implements Reconciler {
 
     private static final Logger LOG = LoggerFactory.getLogger(VolumePoller.class);
-    private static final TableIndex<Volume> ON_NODES = TableIndex.matching(
-            volume -> volume.getLocationsCount() > 0 || volume.getBackup().getRestoreNodeIdsCount() > 0);
+    private static final TableIndex<Volume> ON_NODES = TableIndex.matching(volume -> volume.getLocationsCount() > 0
+            || volume.hasHostPath()
+            || volume.getBackup().getRestoreNodeIdsCount() > 0);
 
     private final Store store;
     private final VolumeNodes.Work work;

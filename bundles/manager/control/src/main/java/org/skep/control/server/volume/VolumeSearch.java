@@ -8,7 +8,6 @@ import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.session.NodeRequestBroker;
-import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeQuery;
 import org.skep.protocol.volume.VolumeReport;
 import org.skep.store.Change;
@@ -100,9 +99,7 @@ public final class VolumeSearch implements Reconciler {
                 .toList();
         boolean allReady = nodes.stream().allMatch(VolumeNodes::isReady);
         List<Volume> due = unsearched.stream()
-                .filter(volume -> allReady
-                        || !volume.getRestored()
-                                && volume.getSpec().getRelocate() != RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED)
+                .filter(volume -> allReady || !volume.getRestored())
                 .toList();
         awaitingNodes = due.size() < unsearched.size() || due.stream().anyMatch(Volume::getRestored);
         for (int from = 0; from < due.size(); from += NAMES_PER_REQUEST) {

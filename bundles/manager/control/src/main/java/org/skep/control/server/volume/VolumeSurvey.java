@@ -3,10 +3,12 @@ package org.skep.control.server.volume;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.skep.api.SkepException;
 import org.skep.protocol.DeletionRules;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
@@ -14,10 +16,14 @@ import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.session.NodeRequestBroker;
+import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
+import org.skep.store.Kind;
 import org.skep.store.Store;
 import org.skep.store.View;
+import org.skep.store.loop.Batches;
+import org.skep.store.volume.VolumeIndexes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +46,35 @@ public final class VolumeSurvey {
 
     public void run() throws InterruptedException {
         schedule.visitDue(store.view(), this::tryVisit);
+        List<Volume> unused = store.view().volumes().by(VolumeIndexes.HOST_PATHS).stream()
+                .filter(record -> isUnusedRecord(record, store.view()))
+                .toList();
+        Batches.update(store, unused, (tx, record) -> tx.volumes()
+                .get(record.getId())
+                .filter(stored -> isUnusedRecord(stored, tx))
+                .ifPresent(stored -> tx.delete(Kind.VOLUME, stored.getId())));
+    }
+
+    private static boolean isUnusedRecord(Volume record, View view) {
+        return record.getLocationsCount() + record.getAssignmentsCount() == 0 && hasNoService(record, view);
+    }
+
+    private static boolean hasNoService(Volume record, View view) {
+        return record.getHostPath().getUsesMap().keySet().stream()
+                .allMatch(id -> view.services().get(id).isEmpty());
+    }
+
+    /** The record of a directory outlasts its services until the directory is deleted. */
+    private void forgetIfDeleted(Volume record, VolumeLocation location, Node node) throws InterruptedException {
+        if (hasNoService(record, store.view())) {
+            VolumeNodes.PathReport found = new VolumeNodes(broker, () -> {}).queryPath(node, Names.of(record));
+            if (HostPaths.isDeleted(location.getDirectory(), found.state(), found.directory())) {
+                change(
+                        record,
+                        location,
+                        stored -> stored.equals(record) ? VolumeLocations.without(stored, node.getId()) : stored);
+            }
+        }
     }
 
     /** @return false if the visit is to be repeated soon */
@@ -59,7 +94,9 @@ public final class VolumeSurvey {
                 followRejoinedHost(volume, location, view);
                 return false;
             }
-            if (node.filter(VolumeNodes::isReady).isPresent()) {
+            if (node.filter(VolumeNodes::isReady).isPresent() && volume.hasHostPath()) {
+                forgetIfDeleted(volume, location, node.get());
+            } else if (node.filter(VolumeNodes::isReady).isPresent()) {
                 new OutdatedCopies(store, new VolumeNodes(broker, () -> {})).mark(volume.getId(), node.get());
                 if (leftover) {
                     return true;
@@ -115,7 +152,7 @@ public final class VolumeSurvey {
                 .filter(found -> Times.instant(found.getMeta().getCreatedAt()).isAfter(earliestJoin))
                 .filter(found -> !hasOwnedCopy(volume, found))
                 .findFirst();
-        if (node.isPresent() && isSameVolume(location, query(node.get(), volume, false))) {
+        if (node.isPresent() && hasData(node.get(), volume, location)) {
             change(
                     volume,
                     location,
@@ -136,8 +173,15 @@ public final class VolumeSurvey {
                 .isPresent();
     }
 
-    /** An empty volume on another host with the same name must not replace the data. */
-    private static boolean isSameVolume(VolumeLocation location, VolumeData found) {
+    /** An empty directory on another host with the same name must not replace the data. */
+    private boolean hasData(Node node, Volume volume, VolumeLocation location) throws InterruptedException {
+        if (volume.hasHostPath()) {
+            VolumeNodes.PathReport found = new VolumeNodes(broker, () -> {}).queryPath(node, Names.of(volume));
+            return found.state() == HostPathState.PATH_PRESENT
+                    || found.state() == HostPathState.PATH_EMPTY
+                            && found.directory().equals(location.getDirectory());
+        }
+        VolumeData found = query(node, volume, false);
         return found.getHasContent() || VolumeLocations.isSameDirectory(location.getData(), found);
     }
 

@@ -1,45 +1,57 @@
 package org.skep.control.server.volume;
 
+import java.util.Optional;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.control.server.InUseCheck;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.node.NodeOperations;
 import org.skep.control.support.ControlErrors;
+import org.skep.control.support.ErrorValues;
 import org.skep.control.support.ReferenceResolver;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
-import org.skep.protocol.TaskNames;
-import org.skep.protocol.TaskState;
+import org.skep.protocol.Service;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.control.UpdateVolumeRequest;
+import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.RelocatePolicy;
-import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeQuery;
 import org.skep.store.View;
+import org.skep.store.volume.SourceGroup;
+import org.skep.store.volume.Sources;
 import org.skep.store.volume.VolumeLease;
 import org.skep.store.volume.VolumeUse;
 
-/** Applies {@code volume update}. */
+/** Applies {@code volume update} to a volume or a host path. */
 record VolumeUpdater(ManagerStore store) {
-    void update(Volume volume, UpdateVolumeRequest request) {
+    Volume update(UpdateVolumeRequest request) {
+        Volume volume = find(store.view(), request.getReference());
+        boolean hasPolicy = request.getRelocate() != RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED;
         if (!VolumeLocations.hasEngineDriver(volume)
-                && (!VolumeLocations.hasDriverData(volume)
-                        || request.getRelocate() != RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED)) {
+                && !volume.hasHostPath()
+                && !new Sources(store.view()).hasLocalData(volume.getSpec().getDriver(), Optional.of(volume))) {
             VolumeMoveValidator.requireTracked(volume);
         }
         if (request.getRelocate() == RelocatePolicy.UNRECOGNIZED) {
             throw ControlErrors.notSupported("this relocation policy", "copy, wait or empty");
         }
+        if (request.getRelocate() == RelocatePolicy.COPY
+                && !volume.hasHostPath()
+                && !VolumeLocations.hasEngineDriver(volume)) {
+            VolumeMoveValidator.requireTracked(volume);
+        }
+        Optional<Service> service = findService(store.view(), volume, request);
         if (request.hasUseNode()) {
-            useNode(volume, NodeOperations.findByNameOrId(store.view(), request.getUseNode()));
+            useNode(volume, service, NodeOperations.findByNameOrId(store.view(), request.getUseNode()));
         }
         store.update(tx -> {
-            Volume stored = ReferenceResolver.volume(tx, volume.getId());
-            Volume.Builder changed = (request.getStartEmpty() ? withoutData(stored, tx) : stored).toBuilder();
-            if (request.getRelocate() != RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED) {
+            Volume stored = find(tx, Names.of(volume));
+            Volume.Builder changed =
+                    (request.getStartEmpty() ? new RecordChange(tx, service).startEmpty(stored) : stored).toBuilder();
+            if (hasPolicy) {
                 changed.getSpecBuilder().setRelocate(request.getRelocate());
             }
             if (!changed.build().equals(stored)) {
@@ -47,74 +59,103 @@ record VolumeUpdater(ManagerStore store) {
             }
             return null;
         });
+        return find(store.view(), Names.of(volume));
     }
 
-    private static Volume withoutData(Volume volume, View view) {
-        VolumeLease.requireIdle(volume);
-        InUseCheck.check(
-                "volume",
-                Names.of(volume),
-                "task",
-                new VolumeUse(view)
-                        .liveTasks(volume).stream()
-                                .filter(VolumeUse::isActive)
-                                // The tasks of other services may run on their own copies, or on empty ones.
-                                .filter(task -> VolumeLocations.candidates(volume, "").stream()
-                                                .anyMatch(
-                                                        copy -> copy.getNodeId().equals(task.getNodeId()))
-                                        || !new VolumeUse(view).isWrittenByOtherService(volume, task))
-                                // A task that has not started may be about to be rejected because the data is missing.
-                                .filter(task -> task.getStatus().getState().getNumber() >= TaskState.STARTING_VALUE)
-                                .map(TaskNames::of)
-                                .toList());
-        // The task must not wait for a search either.
-        return VolumeLocations.withoutCurrent(volume).toBuilder()
-                .setSearched(true)
-                .clearPendingRestore()
-                .build();
+    /** A volume with {@code o=bind} stands for its host path. */
+    private static Volume find(View view, String reference) {
+        if (reference.startsWith("/")) {
+            return view.volumes()
+                    .get(HostPaths.id(reference))
+                    .orElseThrow(() -> SkepException.state(
+                            ErrorCodes.NOT_FOUND,
+                            "no task has used the host path " + ErrorValues.sanitize(reference),
+                            "\"volume data\" lists the host paths of services"));
+        }
+        Volume volume = ReferenceResolver.volume(view, reference);
+        return HostPaths.device(volume.getSpec().getDriver())
+                .flatMap(path -> view.volumes().get(HostPaths.id(path)))
+                .orElse(volume);
+    }
+
+    private static Optional<Service> findService(View view, Volume volume, UpdateVolumeRequest request) {
+        if (request.getService().isEmpty()) {
+            if ((request.hasUseNode() || request.getStartEmpty()) && new SourceGroup(view).isDivided(volume)) {
+                throw VolumeMoveValidator.refused(
+                        "several services have their own data of " + VolumeLocations.describe(volume),
+                        "name one service with --service");
+            }
+            return Optional.empty();
+        }
+        Service service = ReferenceResolver.resolve("service", request.getService(), view.services(), Names::of);
+        if (!new VolumeUse(view).isMountedBy(service, volume)) {
+            throw VolumeMoveValidator.refused(
+                    "service " + Names.of(service) + " does not mount " + VolumeLocations.describe(volume),
+                    "\"volume data\" lists the services of each volume and host path");
+        }
+        return Optional.of(service);
     }
 
     /** The tasks restart, because a running task would otherwise go on writing to data that is no longer current. */
-    private void useNode(Volume volume, Node node) {
-        String name = Names.of(volume);
+    private void useNode(Volume volume, Optional<Service> service, Node node) {
         VolumeMoveValidator.requireReady(node);
-        new VolumeMoveValidator(store.view()).requireRunningTasksCanFollow(volume, node);
+        if (service.isEmpty()) {
+            new VolumeMoveValidator(store.view()).requireRunningTasksCanFollow(volume, node);
+        }
         // An empty transaction authorizes the call, because the lease writes to the store directly.
         store.update(tx -> null);
         try (VolumeLease lease = VolumeLease.acquire(store.awaitStore(), volume.getId(), "update")) {
             VolumeNodes nodes = new VolumeNodes(store.broker(), lease::keepAlive);
-            boolean tracked = VolumeLocations.isTracked(volume);
-            if (tracked ? !nodes.query(node, name, false).getHasContent() : !hasRecordedCopy(volume, node)) {
-                throw SkepException.state(
-                        "VOLUME_UNCHANGED",
-                        "node " + Names.of(node) + " has no data of volume " + name,
-                        "\"volume inspect " + name + "\" lists its data");
-            }
-            if (new VolumeUse(store.view()).liveTasks(volume).stream().anyMatch(task -> !task.getNodeId()
+            VolumeLocation.Builder location = findData(volume, node, nodes);
+            if (service.isPresent()) {
+                // The lease would also stop the other services.
+                new RecordChange(store.view(), service).requireNoTasksElsewhere(volume, node);
+            } else if (new VolumeUse(store.view()).liveTasks(volume).stream().anyMatch(task -> !task.getNodeId()
                     .equals(node.getId()))) {
                 VolumeRestart.prepare(store.awaitStore(), volume, node, nodes);
                 lease.stopTasks();
             }
-            if (!tracked) {
-                lease.update(stored -> VolumeLocations.with(
-                        VolumeLocations.withoutCurrent(stored), node, VolumeLocation.State.CURRENT));
-                return;
+            if (VolumeLocations.isTracked(volume)) {
+                location.setData(nodes.query(
+                        node, Names.of(volume), VolumeQuery.newBuilder().setMark(VolumeQuery.Mark.CURRENT)));
             }
-            VolumeData data = nodes.query(node, name, VolumeQuery.newBuilder().setMark(VolumeQuery.Mark.CURRENT));
-            lease.update(stored -> VolumeLocations.switchedTo(stored, node, data));
+            lease.update(stored -> new RecordChange(store.view(), service).useLocation(stored, location.build()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw SkepException.state(
                     ErrorCodes.INTERRUPTED,
-                    "the update of volume " + name + " was interrupted",
-                    "inspect the volume before you retry");
+                    "the update of " + VolumeLocations.describe(volume) + " was interrupted",
+                    "run \"volume data\" before you retry");
         }
     }
 
-    /** Compares host names too, because a host that has joined again has a new node ID. */
-    private static boolean hasRecordedCopy(Volume volume, Node node) {
-        return volume.getLocationsList().stream()
-                .anyMatch(copy -> copy.getNodeId().equals(node.getId())
-                        || copy.getHostname().equals(node.getDescription().getHostname()));
+    /** Returns the node as a location, or throws if the node has no data. */
+    private static VolumeLocation.Builder findData(Volume volume, Node node, VolumeNodes nodes)
+            throws InterruptedException {
+        String name = Names.of(volume);
+        VolumeLocation.Builder location = VolumeLocation.newBuilder()
+                .setNodeId(node.getId())
+                .setHostname(node.getDescription().getHostname());
+        boolean hasData;
+        if (volume.hasHostPath()) {
+            VolumeNodes.PathReport found = nodes.queryPath(node, name);
+            hasData = found.state() == HostPathState.PATH_PRESENT;
+            location.setDirectory(found.directory());
+        } else if (VolumeLocations.isTracked(volume)) {
+            hasData = nodes.query(node, name, false).getHasContent();
+        } else {
+            // A host that has joined again has a new node ID.
+            hasData = volume.getLocationsList().stream()
+                    .anyMatch(copy -> copy.getNodeId().equals(node.getId())
+                            || copy.getHostname().equals(location.getHostname()));
+        }
+        if (!hasData) {
+            throw VolumeMoveValidator.refused(
+                    "node " + Names.of(node) + " has no data of " + VolumeLocations.describe(volume),
+                    volume.hasHostPath()
+                            ? "copy the files to that node, or use --start-empty"
+                            : "\"volume inspect " + name + "\" lists its data");
+        }
+        return location;
     }
 }

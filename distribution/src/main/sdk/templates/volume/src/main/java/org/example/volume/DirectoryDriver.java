@@ -14,7 +14,7 @@ import org.skep.api.node.NodeConfig;
 import org.skep.api.volume.VolumeDescription;
 import org.skep.api.volume.VolumeDriver;
 
-/** Keeps each volume in a directory on the node. Remove LOCAL_DATA if all nodes reach the same storage. */
+/** Keeps each volume in a directory on the node. Set LOCAL_DATA to false if all nodes reach the same storage. */
 @Component(property = {"skep.driver=PLUGIN_NAME", VolumeDriver.LOCAL_DATA + "=true"})
 public final class DirectoryDriver implements VolumeDriver {
 

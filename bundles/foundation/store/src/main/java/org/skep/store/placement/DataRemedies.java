@@ -1,0 +1,61 @@
+package org.skep.store.placement;
+
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.advice.RecoveryAdvice;
+import org.skep.protocol.placement.BindMounts;
+import org.skep.protocol.value.ShellWords;
+import org.skep.protocol.volume.DataRow;
+import org.skep.protocol.volume.DataRowOrBuilder;
+import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.store.volume.Source;
+
+/** The remedies of the rows of the {@link DataTable}. */
+final class DataRemedies {
+    private DataRemedies() {}
+
+    /**
+     * Returns an empty text if every replacement finds the data.
+     *
+     * @param source empty if the name differs between the tasks of a slot
+     */
+    static String of(DataRowOrBuilder row, Optional<Source> source, boolean isGlobal) {
+        Optional<String> writers = Optional.of("to have one writer at a time, set the update order stop-first")
+                .filter(any -> row.getUpdate() == DataRow.Result.TWO_WRITERS);
+        return Stream.concat(writers.stream(), ofPlacement(row, source, isGlobal).stream())
+                .collect(Collectors.joining("; "));
+    }
+
+    private static Optional<String> ofPlacement(DataRowOrBuilder row, Optional<Source> found, boolean isGlobal) {
+        if (isGlobal) {
+            return Optional.of("a global service has one task on each node; for data that must outlast a node, use a"
+                    + " replicated service");
+        }
+        if (row.getShared()) {
+            return Optional.of("to let the task change its node, check its other mounts and its constraints")
+                    .filter(any -> row.getFailure() == DataRow.Result.WAITS);
+        }
+        if (found.isEmpty()) {
+            return Optional.of("to keep the data, use a name that does not depend on the node or the task");
+        }
+        Source source = found.get();
+        RecoveryAdvice advice = new RecoveryAdvice(source.volume());
+        if (source.mayStartEmpty()) {
+            return Optional.of("to keep the data, "
+                    + (source.volume().getSpec().getRelocate() == RelocatePolicy.EMPTY
+                            ? "run \"volume update " + ShellWords.quote(source.name()) + " --relocate "
+                                    + (source.isPath() || VolumeLocations.isTracked(source.volume()) ? "copy" : "wait")
+                                    + "\""
+                            : "remove the label " + BindMounts.RELOCATE_LABEL));
+        }
+        if (row.getSeparate()) {
+            return Optional.of("to run all replicas with one copy, run " + advice.useNode());
+        }
+        String safest = VolumeLocations.isTracked(source.volume())
+                ? "after the loss of the node, \"volume restore\" starts the task from a backup"
+                : "Skep moves and backs up only named volumes of the driver local";
+        return Optional.of(safest + "; " + advice.alwaysStartEmpty());
+    }
+}

@@ -1,0 +1,276 @@
+package org.skep.store.placement;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.skep.protocol.HostPaths;
+import org.skep.protocol.Mount;
+import org.skep.protocol.Names;
+import org.skep.protocol.Node;
+import org.skep.protocol.Service;
+import org.skep.protocol.ServiceDefaults;
+import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.Task;
+import org.skep.protocol.Times;
+import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.advice.RecoveryAdvice;
+import org.skep.protocol.placement.Outdated;
+import org.skep.protocol.session.NodeRequestBroker;
+import org.skep.protocol.volume.DataRow;
+import org.skep.protocol.volume.DataRow.Result;
+import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.protocol.volume.VolumeLocation;
+import org.skep.store.Transaction;
+import org.skep.store.View;
+import org.skep.store.volume.DataNode;
+import org.skep.store.volume.DrainRules;
+import org.skep.store.volume.MountKind;
+import org.skep.store.volume.Source;
+import org.skep.store.volume.SourceGroup;
+import org.skep.store.volume.SourceRecords;
+import org.skep.store.volume.Sources;
+import org.skep.store.volume.VolumeUse;
+
+/** Predicts, with the scheduler's own rules, what an update, a drain and a node failure do to the data of services. */
+public final class DataTable {
+    /** What happens to a task as a whole. {@code MOVES} means that the task gets another node. */
+    private record TaskResult(Result drain, Result failure, Optional<String> waitReason) {}
+
+    private final View stored;
+    private final Transaction draft;
+    private final MountSearch search;
+
+    private DataTable(View view, MountSearch search) {
+        this.stored = view;
+        this.draft = Drafts.of(view);
+        this.search = search;
+    }
+
+    /**
+     * Returns the rows in the order of the services. Asks the nodes for the services' host paths, and blocks meanwhile.
+     *
+     * @param view a view of the whole store
+     */
+    public static List<DataRow> of(View view, NodeRequestBroker broker, List<Service> services) {
+        List<Task> tasks =
+                services.stream().flatMap(service -> samples(view, service)).toList();
+        List<Task> related = Stream.concat(tasks.stream(), tasks.stream().flatMap(task -> new SourceGroup(view)
+                        .otherMembers(task).stream()))
+                .toList();
+        Set<String> names = related.stream()
+                .flatMap(task -> SourceCheck.names(view, task).stream())
+                .collect(Collectors.toSet());
+        DataTable table =
+                new DataTable(view, new MountSearch(broker, view.nodes().all(), names, Instant.now()).await());
+        related.forEach(task -> HostPathSurvey.apply(table.draft, table.search, task));
+        return tasks.stream().flatMap(table::rows).distinct().toList();
+    }
+
+    /** Returns the next task of one slot, or of each slot if the slots have different sources. */
+    private static Stream<Task> samples(View view, Service service) {
+        boolean differ = service.getSpec().getTask().getContainer().getMountsList().stream()
+                .anyMatch(mount -> VolumeUse.isTemplate(mount) && VolumeUse.isStable(mount));
+        List<Task> tasks = view.tasks().ofService(service.getId()).stream()
+                .filter(VolumeUse::isActive)
+                .sorted(Comparator.comparing(Task::getSlot))
+                .limit(differ ? Long.MAX_VALUE : 1)
+                .map(task -> VolumeUse.sampleTask(service, task.getSlot()).toBuilder()
+                        .setNodeId(task.getNodeId())
+                        .build())
+                .toList();
+        return tasks.isEmpty() ? Stream.of(VolumeUse.sampleTask(service, 1)) : tasks.stream();
+    }
+
+    private Stream<DataRow> rows(Task task) {
+        Sources sources = new Sources(draft);
+        List<Mount> mounts = task.getSpec().getContainer().getMountsList().stream()
+                .filter(mount -> sources.classify(task, mount) != MountKind.NO_DATA)
+                .toList();
+        Map<String, Boolean> anonymous = anonymousVolumes(task);
+        if (mounts.isEmpty() && anonymous.isEmpty()) {
+            return Stream.empty();
+        }
+        TaskResult result = predict(task);
+        return Stream.concat(
+                mounts.stream().map(mount -> row(task, mount, result)),
+                anonymous.entrySet().stream()
+                        .map(volume -> anonymousRow(task, volume.getKey(), volume.getValue(), result)));
+    }
+
+    /** Returns by target whether an update renews the volume. Only a node can report the volumes of an image. */
+    private Map<String, Boolean> anonymousVolumes(Task task) {
+        Map<String, Boolean> renewed = new TreeMap<>();
+        task.getSpec().getContainer().getMountsList().stream()
+                .filter(mount -> mount.getType() == Mount.Type.VOLUME && !VolumeUse.isNamed(mount))
+                .forEach(mount -> renewed.put(HostPaths.normalize(mount.getTarget()), false));
+        stored.tasks().ofService(task.getServiceId()).stream()
+                .filter(other -> other.getStatus().hasRunningSince())
+                .max(Comparator.comparing(other -> Times.instant(other.getMeta().getCreatedAt())))
+                .ifPresent(newest -> newest.getStatus()
+                        .getAnonymousVolumesList()
+                        .forEach(volume -> renewed.put(HostPaths.normalize(volume.getTarget()), volume.getRenewed())));
+        task.getSpec().getContainer().getMountsList().stream()
+                .filter(mount -> mount.getType() != Mount.Type.VOLUME || VolumeUse.isNamed(mount))
+                .forEach(mount -> renewed.remove(HostPaths.normalize(mount.getTarget())));
+        return renewed;
+    }
+
+    private TaskResult predict(Task task) {
+        if (new Sources(draft).isGlobal(task)) {
+            return new TaskResult(Result.WAITS, Result.WAITS, Optional.empty());
+        }
+        SourceGroup group = new SourceGroup(draft);
+        List<Task> members = Stream.concat(Stream.of(task), group.otherMembers(task).stream())
+                .toList();
+        List<Node> permitted = draft.nodes().all().stream()
+                .filter(node -> members.stream().allMatch(member -> Outdated.meetsConstraints(node, member.getSpec())))
+                .toList();
+        DataNode data = group.findNode(task);
+        String nodeId = data instanceof DataNode.Recorded recorded
+                ? recorded.locations().get(0).getNodeId()
+                : task.getNodeId().isEmpty()
+                        ? usable(members, permitted).findFirst().orElse("")
+                        : task.getNodeId();
+        List<Node> others = permitted.stream()
+                .filter(node -> !node.getId().equals(nodeId) && PlacementNode.isAvailable(node))
+                .toList();
+        boolean hasDestination = usable(members, others).findAny().isPresent();
+        Optional<String> waitReason = findWaitReason(task, data);
+        List<Volume> required = group.required(task);
+        if (required.isEmpty()) {
+            return hasDestination
+                    ? new TaskResult(Result.MOVES, Result.MOVES, waitReason)
+                    : new TaskResult(others.isEmpty() ? Result.WAITS : Result.BLOCKS, Result.WAITS, waitReason);
+        }
+        if (waitReason.isPresent()
+                || required.stream().anyMatch(volume -> VolumeLocations.policy(volume) == RelocatePolicy.WAIT)) {
+            return new TaskResult(Result.WAITS, Result.WAITS, waitReason);
+        }
+        // The rules of a drain apply to data that exists.
+        for (Task member : members) {
+            Task started = member.toBuilder().setNodeId(nodeId).build();
+            new SourceRecords(draft).assign(started, Set.of());
+            new SourceRecords(draft).start(started);
+        }
+        boolean moves = hasDestination
+                && new DrainRules(draft).findMoveObstacle(task, nodeId).isEmpty();
+        return new TaskResult(moves ? Result.MOVES : Result.BLOCKS, Result.WAITS, waitReason);
+    }
+
+    /** Returns the IDs of the nodes that have the paths of all the tasks. */
+    private Stream<String> usable(List<Task> tasks, List<Node> nodes) {
+        List<String> ids = nodes.stream().map(Node::getId).toList();
+        Set<String> lacking = tasks.stream()
+                .flatMap(task -> new SourceCheck(draft, search, task).findProblems(ids).keySet().stream())
+                .collect(Collectors.toSet());
+        return ids.stream().filter(id -> !lacking.contains(id));
+    }
+
+    /** Returns why the service's next task would wait although no node is drained or down. */
+    private Optional<String> findWaitReason(Task task, DataNode data) {
+        if (data instanceof DataNode.Undecided undecided) {
+            return Optional.of(undecided.reason());
+        }
+        if (!(data instanceof DataNode.Recorded recorded)) {
+            return Optional.empty();
+        }
+        VolumeLocation location = recorded.locations().get(0);
+        RecoveryAdvice advice =
+                new RecoveryAdvice(recorded.volume(), new SourceGroup(draft).serviceFlag(task, recorded.volume()));
+        SourceCheck check = new SourceCheck(draft, search, task);
+        return draft.nodes()
+                .get(location.getNodeId())
+                .filter(node -> !Outdated.meetsConstraints(node, task.getSpec()))
+                .map(node -> "the constraints exclude node " + Names.of(node) + ", which has the data; "
+                        + advice.move().map(move -> move + "; ").orElse("") + advice.startEmpty())
+                .or(() -> Optional.of(check.findProblems(List.of(location.getNodeId()))
+                                .values())
+                        .filter(problems -> !problems.isEmpty())
+                        .map(check::explain));
+    }
+
+    private DataRow row(Task task, Mount mount, TaskResult result) {
+        Sources sources = new Sources(draft);
+        MountKind kind = sources.classify(task, mount);
+        Optional<Source> source = sources.find(task, mount).filter(any -> VolumeUse.isStable(mount));
+        Result elsewhere = kind == MountKind.SHARED ? Result.KEEPS : Result.STARTS_EMPTY;
+        boolean isRequired = source.filter(Source::isRequired).isPresent();
+        boolean hasTwoWriters = startsFirst(task)
+                && !mount.getReadonly()
+                && (kind.isLocal() || new VolumeUse(draft).isSingleSlot(task, mount));
+        DataRow.Builder row = newRow(task, mount.getTarget(), result, elsewhere)
+                .setType(
+                        source.filter(Source::isPath).isPresent() || mount.getType() == Mount.Type.BIND
+                                ? DataRow.Type.HOST_PATH
+                                : DataRow.Type.VOLUME)
+                .setSource(source.map(Source::name).orElse(mount.getSource()))
+                .setShared(kind == MountKind.SHARED)
+                .setSeparate(kind == MountKind.PER_NODE)
+                .addAllNodes(kind == MountKind.SHARED ? List.of() : nodes(task, source));
+        if (isRequired && result.drain() == Result.MOVES) {
+            row.setDrain(Result.MOVES);
+        }
+        if (row.getUpdate() != Result.WAITS && mount.getSource().matches(".*\\.Task\\.(ID|Name).*")) {
+            row.setUpdate(Result.STARTS_EMPTY);
+        } else if (row.getUpdate() != Result.WAITS && hasTwoWriters) {
+            row.setUpdate(Result.TWO_WRITERS);
+        }
+        return row.setRemedy(result.waitReason().orElseGet(() -> DataRemedies.of(row, source, sources.isGlobal(task))))
+                .build();
+    }
+
+    private DataRow anonymousRow(Task task, String target, boolean isRenewed, TaskResult result) {
+        DataRow.Builder row = newRow(task, target, result, Result.STARTS_EMPTY)
+                .setType(DataRow.Type.ANONYMOUS)
+                .setSeparate(!new VolumeUse(draft).isSingleSlot(task, Mount.getDefaultInstance()))
+                .addAllNodes(taskNodes(task));
+        if (row.getUpdate() != Result.WAITS && (isRenewed || startsFirst(task))) {
+            row.setUpdate(Result.STARTS_EMPTY);
+        }
+        return row.setRemedy("to keep the data, mount a named volume at " + target)
+                .build();
+    }
+
+    /** @param elsewhere what the task finds on another node */
+    private static DataRow.Builder newRow(Task task, String target, TaskResult result, Result elsewhere) {
+        return DataRow.newBuilder()
+                .setService(Sources.serviceName(task))
+                .setTarget(target)
+                .setUpdate(result.waitReason().isPresent() ? Result.WAITS : Result.KEEPS)
+                .setDrain(result.drain() == Result.MOVES ? elsewhere : result.drain())
+                .setFailure(result.failure() == Result.MOVES ? elsewhere : result.failure());
+    }
+
+    private boolean startsFirst(Task task) {
+        ServiceSpec spec =
+                draft.services().get(task.getServiceId()).orElseThrow().getSpec();
+        return ServiceDefaults.startsFirst(spec.getUpdate(), spec);
+    }
+
+    /** Reads the stored records, because the draft has the nodes that a prediction has assumed. */
+    private List<String> nodes(Task task, Optional<Source> source) {
+        if (source.filter(Source::isRequired).isPresent()) {
+            return new SourceGroup(stored).findNode(task) instanceof DataNode.Recorded recorded
+                    ? List.of(VolumeLocations.nodeName(recorded.locations().get(0)))
+                    : List.of();
+        }
+        return taskNodes(task);
+    }
+
+    private List<String> taskNodes(Task task) {
+        return stored.tasks().ofService(task.getServiceId()).stream()
+                .filter(VolumeUse::isActive)
+                .flatMap(other -> stored.nodes().get(other.getNodeId()).stream())
+                .map(Names::of)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+}

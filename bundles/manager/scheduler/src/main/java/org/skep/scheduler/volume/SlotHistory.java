@@ -1,0 +1,61 @@
+package org.skep.scheduler.volume;
+
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.Times;
+import org.skep.store.View;
+import org.skep.store.placement.NodeFilter;
+import org.skep.store.placement.PlacementNode;
+import org.skep.store.placement.TaskRequirements;
+import org.skep.store.volume.Sources;
+
+/** The earlier tasks of a pending task's slot. */
+record SlotHistory(View view, Task task, Optional<Task> previous) {
+    SlotHistory(View view, Task task) {
+        this(
+                view,
+                task,
+                assigned(view, task)
+                        .max(Comparator.comparing(
+                                other -> Times.instant(other.getMeta().getCreatedAt()))));
+    }
+
+    private static Stream<Task> assigned(View view, Task task) {
+        return view.tasks().inSlot(task.getServiceId(), task.getSlot()).stream()
+                .filter(other -> !other.getId().equals(task.getId())
+                        && !other.getNodeId().isEmpty());
+    }
+
+    boolean wasOn(PlacementNode node) {
+        return previous.filter(other -> other.getNodeId().equals(node.nodeId())).isPresent();
+    }
+
+    boolean hasStartedOn(String nodeId) {
+        return assigned(view, task)
+                .anyMatch(other -> other.getNodeId().equals(nodeId)
+                        && other.getStatus().getStateValue() >= TaskState.STARTING_VALUE
+                        && other.getStatus().getState() != TaskState.REJECTED);
+    }
+
+    /** Returns whether a stopped task has left an anonymous volume for its replacement on the previous node. */
+    boolean hasAnonymousData() {
+        return previous.filter(other -> !PlacementNode.active(other)).isPresent()
+                && assigned(view, task)
+                        .anyMatch(
+                                other -> other.getNodeId().equals(previous.get().getNodeId())
+                                        && Sources.hasAnonymousData(other));
+    }
+
+    /** The resources of the previous task count as free, because they are released before the new task starts. */
+    boolean fits(PlacementNode node, TaskRequirements requirements) {
+        return NodeFilter.findRejecting(node, requirements).isEmpty()
+                || wasOn(node)
+                        && !PlacementNode.active(previous.get())
+                        && PlacementNode.holdsResources(previous.get())
+                        && requirements.reservations().getGenericCount() == 0
+                        && node.fitsWithout(previous.get(), requirements);
+    }
+}

@@ -1,0 +1,85 @@
+package org.skep.scheduler.volume;
+
+import java.util.List;
+import java.util.Optional;
+import org.skep.protocol.Names;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeSpec;
+import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Task;
+import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.advice.RecoveryAdvice;
+import org.skep.protocol.placement.NodeRules;
+import org.skep.protocol.volume.VolumeLocation;
+import org.skep.scheduler.index.NodeIndex;
+import org.skep.store.View;
+import org.skep.store.placement.FilterRejections;
+import org.skep.store.placement.PlacementNode;
+import org.skep.store.placement.TaskRequirements;
+import org.skep.store.volume.DrainRules;
+import org.skep.store.volume.Source;
+import org.skep.store.volume.SourceGroup;
+
+/** The messages of tasks that wait for their data, with the safest remedy first. */
+record WaitReasons(View view, NodeIndex index) {
+    static String hold(Volume volume) {
+        String operation =
+                volume.hasPendingRestore() ? "restore" : volume.getLock().getOperation();
+        String obstacle = volume.getPendingRestore().getObstacle();
+        return "waiting for the " + operation + " of " + VolumeLocations.describe(volume)
+                + (obstacle.isEmpty() ? "" : ": " + obstacle);
+    }
+
+    static String silentNode(Source source, Node node) {
+        return "node " + Names.of(node) + " has not reported whether it has the source of " + source
+                + "; check that file system, or exclude the node with a constraint";
+    }
+
+    static String noCommonNode(Volume volume) {
+        return "no available node meets the constraints of all services that share " + VolumeLocations.describe(volume)
+                + ", and can run the task";
+    }
+
+    String unavailableData(Task task, Volume volume, VolumeLocation location, TaskRequirements requirements) {
+        String where =
+                "the data of " + VolumeLocations.describe(volume) + " is on node " + VolumeLocations.nodeName(location);
+        RecoveryAdvice advice = new RecoveryAdvice(volume, new SourceGroup(view).serviceFlag(task, volume));
+        String otherNode =
+                (volume.hasHostPath() ? "if another node has the data" : "if the host has joined as a new node")
+                        + ", use " + advice.useNode() + "; ";
+        Optional<PlacementNode> info = index.get(location.getNodeId()).filter(PlacementNode::isKnown);
+        if (info.isEmpty()) {
+            return where + ", which was removed; if the host still exists, join it again; " + otherNode + advice.all();
+        }
+        Node node = info.get().node();
+        if (node.getStatus().getState() != NodeStatus.State.READY) {
+            return where + ", which is down; the task starts when the host returns; " + otherNode + advice.all();
+        }
+        if (VolumeLocations.isMoving(volume)) {
+            return where + ", and is being moved";
+        }
+        if (node.getSpec().getKeepVolumes() && node.getSpec().getAvailability() == NodeSpec.Availability.DRAIN) {
+            return "the task's data is on node " + Names.of(node) + ", which is rebooting";
+        }
+        if (PlacementNode.isAvailable(node) && !NodeRules.isHealthy(node)) {
+            return where + ", which cannot start tasks: "
+                    + node.getDescription().getProblem();
+        }
+        String obstacle =
+                switch (node.getSpec().getAvailability()) {
+                    case DRAIN -> "is drained";
+                    case PAUSE -> "is paused";
+                    default ->
+                        "cannot take the task: " + new FilterRejections(List.of(info.get()), requirements).explain();
+                };
+        String failure = DrainRules.hasFailed(volume) && !volume.hasHostPath()
+                ? "; the move failed: " + volume.getMove().getError()
+                : "";
+        String activate = PlacementNode.isAvailable(node)
+                ? ""
+                : "to use the node, run \"node update --availability active " + Names.of(node) + "\"; ";
+        return where + ", which " + obstacle + failure + "; " + activate
+                + advice.move().map(move -> "to move the data, " + move + "; ").orElse("") + advice.startEmpty();
+    }
+}
