@@ -37,7 +37,10 @@ public class SchedulerFixture {
 
     public final ManualLoops loops = new ManualLoops();
     public final TestStore store = new TestStore(loops.clock());
-    public final Scheduler scheduler = new Scheduler(store, loops, (node, request, responses) -> new Inbox<>());
+    public final Scheduler scheduler = new Scheduler(store, loops, (node, request, responses) -> {
+        responses.end();
+        return new Inbox<>();
+    });
     private int number;
 
     public SchedulerFixture() {

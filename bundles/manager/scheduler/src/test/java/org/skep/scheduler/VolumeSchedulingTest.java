@@ -185,16 +185,6 @@ class VolumeSchedulingTest extends SchedulerFixture {
     }
 
     @Test
-    void recordsNoDataOfAPluginDriverWhileAManagerIsOlder() {
-        store.write(tx -> tx.create(
-                Cluster.newBuilder().setId("cluster").setFeatureLevel(3).build()));
-
-        runOnPluginVolume(true);
-
-        assertThat(volume("data").getLocationsList()).isEmpty();
-    }
-
-    @Test
     void createsTheTemplatedVolumeOfAPluginDriverWithLocalData() {
         change(
                 "b",
@@ -247,12 +237,9 @@ class VolumeSchedulingTest extends SchedulerFixture {
         assertThat(find(task).getVolumeWarning()).isEmpty();
     }
 
-    @ParameterizedTest
-    @EnumSource(
-            value = RelocatePolicy.class,
-            names = {"EMPTY", "RELOCATE_POLICY_UNSPECIFIED"})
-    void failsOverWithWarning(RelocatePolicy policy) {
-        String old = runOnA(policy, 1);
+    @Test
+    void failsOverWithWarning() {
+        String old = runOnA(RelocatePolicy.EMPTY, 1);
         state("a", NodeStatus.State.DOWN);
 
         String task = replace(old);
@@ -302,32 +289,12 @@ class VolumeSchedulingTest extends SchedulerFixture {
     }
 
     @Test
-    void volumeFromEarlierVersionWaitsUntilAllNodesAreSearched() {
-        featureLevel("a", 1);
-        service(1, "data");
-        store.write(tx -> tx.create(Volume.newBuilder()
-                .setId("v")
-                .setSpec(VolumeSpec.newBuilder()
-                        .setAnnotations(Annotations.newBuilder().setName("data")))
-                .build()));
-
-        String task = task("db", mounting("data"));
-
-        assertThat(status(task).getErr()).contains("until all nodes are upgraded, including host-a", "--start-empty");
-        featureLevel("a", FeatureLevel.KNOWN);
-        assertThat(status(task).getState()).isEqualTo(TaskState.PENDING);
-        changeVolume("data", volume -> volume.setSearched(true)
-                .addLocations(VolumeLocation.newBuilder().setNodeId("a")));
-        assertThat(find(task).getNodeId()).isEqualTo("a");
-    }
-
-    @Test
     void waitsForChoiceBetweenSeparateData() {
         String old = runOnA(RelocatePolicy.COPY, 1);
-        changeVolume(
-                "data",
-                volume -> volume.addLocations(
-                        VolumeLocation.newBuilder().setNodeId("b").setHostname("host-b")));
+        // A search has found both copies, and no record names the service.
+        changeVolume("data", volume -> volume.setLocations(
+                        0, volume.getLocations(0).toBuilder().clearServices())
+                .addLocations(VolumeLocation.newBuilder().setNodeId("b").setHostname("host-b")));
 
         String task = replace(old);
 

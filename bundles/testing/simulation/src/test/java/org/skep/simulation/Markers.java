@@ -7,8 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.skep.api.runtime.TaskMount;
-import org.skep.protocol.Task;
-import org.skep.protocol.TaskSpec;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Data;
 import org.skep.simulation.host.DataObserver;
@@ -48,13 +46,6 @@ final class Markers implements DataObserver {
                         .isPresent();
     }
 
-    /** With a constraint, the user can choose a directory that another service has filled. */
-    static boolean choosesOtherFiles(TaskSpec task, Host host, String source) {
-        return task.getPlacement().getConstraintsCount() > 0
-                && host.directories.containsKey(source)
-                && host.open(source).writes().contains(OTHER_WRITER);
-    }
-
     private static List<String> ofOwner(Data data) {
         return data.writes().stream()
                 .filter(write -> !write.equals(OTHER_WRITER))
@@ -80,12 +71,7 @@ final class Markers implements DataObserver {
         } else if (!mount.target().equals(OWNER_TARGET)) {
             container.host.write(source, data.with(OTHER_WRITER));
         } else {
-            TaskSpec spec = world.view()
-                    .tasks()
-                    .get(container.task.id())
-                    .map(Task::getSpec)
-                    .orElse(TaskSpec.getDefaultInstance());
-            if (isGlobal || !isNewestOn(container.host, source) && choosesOtherFiles(spec, container.host, source)) {
+            if (isGlobal) {
                 separate.add(source);
             } else {
                 world.require(isNewestOn(container.host, source), "a task starts on the newest data", container);

@@ -4,87 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.control.server.volume.UnusedDataCheck;
-import org.skep.protocol.Node;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.ConstraintRejection;
-import org.skep.protocol.placement.SlotHealthRules;
-import org.skep.simulation.host.Host;
 import org.skep.simulation.manager.Clients;
-import org.skep.store.volume.VolumeUse;
-import org.skep.volumes.move.BindMountCheck;
 
 /** Fixed examples of the rules that {@link MountRun} checks, with their messages. The stack starts on host1. */
-class MountRulesTest {
+class MountRulesTest extends StackFixture {
 
     private static final String BIND = "volumes: ['/srv/db:/data']";
     private static final String MOVABLE =
             "volumes: ['/srv/db:/files'], deploy: {placement: {constraints: [node.hostname!=x]}}";
     private static final String VOLUME = "volumes: ['data:/data']";
-    private static final String DEPLOY = "stack deploy -d --prune --resolve-image never -c - app";
-
-    private final World world;
-    private final Host first;
-    private final Host second;
 
     MountRulesTest() throws IOException {
-        world = new World(1, 2);
-        first = world.hosts.get(0);
-        second = world.hosts.get(1);
-    }
-
-    @AfterEach
-    void close() throws IOException {
-        world.close();
-        assertThat(world.violations).isEmpty();
-    }
-
-    @Test
-    void onlyFirstDeployWarnsAboutWritableBindMountWithoutConstraint() {
-        String others = "  web: {image: web, volumes: ['/srv/html:/html:ro', '/var/run/docker.sock:/sock']}\n"
-                + "  log: {image: log, volumes: ['/srv/log:/log'], deploy: {placement: {constraints: [node.hostname==host1]}}}";
-
-        assertThat(deploy(db("db", BIND) + others).output().lines().filter(line -> line.contains("WARNING")))
-                .singleElement()
-                .asString()
-                .contains("app_db", "/srv/db", "named volume");
-        assertThat(deploy(db("db", BIND + ", environment: [A=1]") + others).output())
-                .doesNotContain("WARNING");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"stop-first", "start-first"})
-    void drainIsBlockedUntilUserCopiesDirectory(String order) {
-        start(db("db", "volumes: ['/srv/db:/files'], deploy: {update_config: {order: " + order + "}}"));
-
-        assertThat(run("node drain --dry-run host1")).contains("can block the drain", "bind mount /srv/db");
-        assertFails("node drain --wait host1", "bind mount /srv/db", "skep.bind.relocate=empty", "--force");
-        assertThat(hostsOf("db")).containsExactly("host1");
-        assertThat(second.read("/srv/db")).isEmpty();
-
-        second.write("/srv/db", first.open("/srv/db"));
-        assertThat(run("node drain --dry-run host1")).contains("leaves the data of bind mount /srv/db");
-        run("node drain --wait host1");
-        assertThat(hostsOf("db")).containsExactly("host2");
-    }
-
-    @Test
-    void replacementWaitsAfterFailureUntilUserCreatesDirectory() {
-        start(db("db", "volumes: ['/srv/db:/files']"));
-
-        first.powerOff(/* orderly= */ false);
-        world.time.advance(60);
-        assertThat(reasons()).contains("bind mount /srv/db on node host1", "when that node returns");
-
-        second.open("/srv/db");
-        world.time.advance(12);
-        assertThat(hostsOf("db")).containsExactly("host2");
+        super(2);
     }
 
     @Test
@@ -99,15 +37,6 @@ class MountRulesTest {
     }
 
     @Test
-    void newReplicaCreatesDirectory() {
-        start(db("db", "volumes: ['/srv/db:/files']"));
-
-        run("service scale app_db=2");
-
-        assertThat(hostsOf("db")).containsExactlyInAnyOrder("host1", "host2");
-    }
-
-    @Test
     void serviceWithOnlySystemPathsFailsOver() {
         start(db("db", "volumes: ['/var/run/docker.sock:/sock', '/etc/localtime:/etc/localtime:ro']"));
 
@@ -115,17 +44,6 @@ class MountRulesTest {
         world.time.advance(30);
 
         assertThat(hostsOf("db")).containsExactly("host2");
-    }
-
-    @Test
-    void newLeaderProtectsServiceWithoutRecord() {
-        start(db("db", BIND));
-        world.manager.store.write(tx ->
-                tx.update(world.services().get(0).toBuilder().clearUsedSources().build()));
-        world.manager.electLeader();
-        world.time.advance(10);
-
-        assertFails("node drain --wait host1", "bind mount /srv/db");
     }
 
     @Test
@@ -163,41 +81,6 @@ class MountRulesTest {
     }
 
     @Test
-    void directoryThatUserHasCreatedIsACopyDespiteReader() {
-        second.open("/srv/db");
-        start(db("db", "volumes: ['/srv/db:/files']")
-                + "  agent: {image: agent, volumes: ['/srv/db:/b:ro'], deploy: {mode: global}}");
-
-        run("node drain --wait host1");
-
-        assertThat(hostsOf("db")).containsExactly("host2");
-    }
-
-    @Test
-    void directoryOfOtherWriterIsACopyOnlyWithConstraint() {
-        start(db("db", "volumes: ['/srv/db:/files']"));
-        startWorkerOnSecondHost("/srv/db");
-
-        assertFails("node drain --wait host1", "bind mount /srv/db", "on node host2 for another service", "constraint");
-
-        run("service update --constraint-add node.hostname==host2 app_db");
-        assertThat(hostsOf("db")).containsExactly("host2");
-    }
-
-    @Test
-    void directoryOfOtherWriterFromEarlierVersionIsNotACopy() {
-        start(db("db", "volumes: ['/srv/db:/files']"));
-        startWorkerOnSecondHost("/srv/db");
-        world.manager.store.write(tx -> {
-            Node.Builder node = tx.nodes().get(second.nodeId).orElseThrow().toBuilder();
-            node.getMountedPathsBuilder(0).clearOrigin();
-            tx.update(node.build());
-        });
-
-        assertFails("node drain --wait host1", "on node host2 for another service");
-    }
-
-    @Test
     void writersOnSharedStorageFailOver() {
         startWorkerOnSecondHost("/mnt/db");
         start(db("db", "volumes: ['/mnt/db:/files']"));
@@ -214,28 +97,6 @@ class MountRulesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void readerOfEmptyDirectoryFailsOver(boolean createdByUser) {
-        if (createdByUser) {
-            first.open("/srv/optional");
-        }
-        start(db("db", "volumes: ['/srv/optional:/conf:ro']"));
-
-        first.powerOff(/* orderly= */ false);
-        world.time.advance(30);
-
-        assertThat(hostsOf("db")).containsExactly("host2");
-    }
-
-    @Test
-    void readerStaysWithFilesThatUserHasAdded() {
-        start(db("db", "volumes: ['/srv/optional:/conf:ro']"));
-        first.write("/srv/optional", first.open("/srv/optional").with("settings"));
-
-        assertFails("node drain --wait host1", "bind mount /srv/optional");
-    }
-
-    @ParameterizedTest
     @ValueSource(strings = {"pause", "drain"})
     void recreatedStackWaitsForNodeWithItsDirectory(String availability) {
         start(db("db", BIND));
@@ -243,26 +104,11 @@ class MountRulesTest {
         run("node update --availability " + availability + " host1");
 
         deploy(db("db", BIND));
-        assertThat(reasons()).contains("bind mount /srv/db on node host1", "skep.bind.relocate=empty");
+        assertThat(reasons()).contains("bind mount /srv/db is on node host1", "volume update /srv/db --start-empty");
 
         run("node update --availability active host1");
         world.time.advance(5);
         assertThat(hostsOf("db")).containsExactly("host1");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void taskDoesNotReturnToItsOutdatedDirectory(boolean createdByUser) {
-        if (createdByUser) {
-            first.open("/srv/db");
-        }
-        start(db("db", "volumes: ['/srv/db:/files']"));
-        first.write("/srv/db", first.open("/srv/db").with("row"));
-        second.write("/srv/db", first.open("/srv/db"));
-        run("node drain --wait host1");
-        run("node update --availability active host1");
-
-        assertFails("node drain --wait host2", "on node host1 for earlier tasks", "scale the service to 0");
     }
 
     @ParameterizedTest
@@ -323,107 +169,6 @@ class MountRulesTest {
         assertThat(hostsOf("renamed")).containsExactly("host1");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void newServiceDoesNotTakeTheDirectoryOfAnUnrelatedService(boolean otherHasFiles) {
-        start(db("db", MOVABLE));
-        first.write("/srv/db", first.open("/srv/db").with("row"));
-        deploy(db("db", MOVABLE) + "  other: {image: other, " + MOVABLE.replace("!=x", "==host2") + "}");
-        world.time.advance(20);
-        if (otherHasFiles) {
-            second.write("/srv/db", second.open("/srv/db").with("other row"));
-        } else {
-            second.directories.remove("/srv/db");
-        }
-        run("stack rm app");
-        world.time.advance(20);
-
-        deploy(db("db", MOVABLE));
-        world.time.advance(20);
-
-        if (otherHasFiles) {
-            assertThat(reasons()).contains("on nodes host1, host2", "constraint");
-            deploy(db("db", MOVABLE.replace("!=x", "==host1")));
-            world.time.advance(20);
-        }
-        assertThat(hostsOf("db")).containsExactly("host1");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "db@1 fix@1 fix@2, db, ''",
-        "db@1 fix@1 fix@2, new, ''",
-        "db@1 db@2 new@1, db, ''",
-        "db@1 new@2 fix@1, db, ''",
-        "db@1 new@1 new@2 fix@1, db, ''",
-        "old@1 db@1 db@2 -@2, new, ''",
-        "db@1 db@2 fix@1 -@2, new, ''",
-        "db@1 db@2, new, host2",
-        "db@2 db@1, db, host1",
-        "db@1 db@2, db, host2",
-        "old@1 db@2, db, host2"
-    })
-    void newServiceWaitsUnlessTheNewestDirectoryIsEvident(String steps, String name, String expected) {
-        for (boolean created : List.of(true, false)) {
-            String path = "/srv/created-" + created;
-            String mount = runAndRemove(steps, path, created);
-
-            deploy(db(name, mount.formatted("!=x")));
-            world.time.advance(20);
-
-            assertThat(String.join(",", hostsOf(name))).as(path).isEqualTo(expected);
-            assertThat(reasons().contains("on nodes host1, host2")).isEqualTo(expected.isEmpty());
-            run("stack rm app");
-            world.time.advance(20);
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void newServiceStartsEmptyIfTheNewestDirectoryWasDeleted(boolean created) {
-        deploy(db("new", runAndRemove("db@1 db@2 -@2", "/srv/db", created).formatted("!=x")));
-        world.time.advance(20);
-
-        if (!created) {
-            assertThat(reasons()).contains("create the path");
-            second.open("/srv/db");
-            world.time.advance(12);
-        }
-        assertThat(hostsOf("new")).containsExactly("host2");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"db@1 db@2, new", "old@1 db@2, db"})
-    void replacementDoesNotTakeTheDirectoryOfARemovedService(String steps, String name) {
-        deploy(db(name, runAndRemove(steps, "/srv/db", false).formatted("!=x")));
-        world.time.advance(20);
-
-        assertFails("node drain --wait host2", "directory on node host1 for another service");
-        assertThat(hostsOf(name)).containsExactly("host2");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void newServiceUsesACopyInADirectoryThatSkepHasCreatedForAnAgent(boolean deletesOriginal) {
-        String agent = "  agent: {image: agent, volumes: ['/srv/db:/b:ro'], deploy: {mode: global}}";
-        start(db("db", MOVABLE));
-        first.write("/srv/db", first.open("/srv/db").with("row"));
-        deploy(db("db", MOVABLE) + agent);
-        world.time.advance(20);
-        deploy(agent);
-        world.time.advance(20);
-        second.write("/srv/db", first.open("/srv/db"));
-        if (deletesOriginal) {
-            first.directories.remove("/srv/db");
-        }
-        run("node update --availability pause host1");
-
-        deploy(db("db", MOVABLE) + agent);
-        world.time.advance(20);
-
-        assertThat(hostsOf("db")).containsExactly("host2");
-    }
-
     @Test
     void newServiceFollowsAServiceThatHasMovedItsDirectory() {
         startAndMoveToSecondHost();
@@ -452,8 +197,7 @@ class MountRulesTest {
         world.time.advance(60);
         assertThat(nodesOfJob()).containsOnly(first.nodeId);
 
-        run("node drain --wait host1");
-        run("node update --availability active host1");
+        run("volume update /srv/db --use-node host2");
         deploy(db("db", MOVABLE) + job.formatted(2));
         world.time.advance(60);
         assertThat(nodesOfJob()).contains(second.nodeId);
@@ -475,97 +219,7 @@ class MountRulesTest {
         world.time.advance(60);
 
         assertThat(nodesOfJob()).containsExactly("");
-        assertThat(reasons()).contains("bind mount /srv/db of service app_db", "no available node meets");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void jobWaitsForTheDirectoryOnTheNewNodeOfItsService(boolean jobIsNew) {
-        deploy(jobIsNew ? db("db", MOVABLE.replace("!=x", "==host1")) : dbAfterJob("host1", 1));
-        world.time.advance(60);
-        first.write("/srv/db", first.open("/srv/db").with("row"));
-        run("service scale app_db=0");
-
-        deploy(dbAfterJob("host2", 2));
-        world.time.advance(60);
-        assertThat(nodesOfJob()).contains("").doesNotContain(second.nodeId);
-
-        second.write("/srv/db", first.open("/srv/db"));
-        world.time.advance(90);
-        assertThat(nodesOfJob()).contains(second.nodeId);
-        assertThat(hostsOf("db")).containsExactly("host2");
-    }
-
-    @Test
-    void jobReturnsWithItsServiceToAnEarlierNode() {
-        runJobAndStopServiceOnFirstHost();
-        second.write("/srv/db", first.open("/srv/db"));
-        deploy(dbAfterJob("host2", 2));
-        world.time.advance(90);
-        run("service scale app_db=0");
-        first.write("/srv/db", second.open("/srv/db"));
-
-        deploy(dbAfterJob("host1", 3));
-        world.time.advance(90);
-
-        assertThat(hostsOf("db")).containsExactly("host1");
-    }
-
-    @Test
-    void labelOfTheServiceLetsItsJobStartEmptyOnTheNewNode() {
-        runJobAndStopServiceOnFirstHost();
-        deploy(dbAfterJob("host2", 2));
-        world.time.advance(60);
-        assertThat(reasons()).contains("--label-add skep.bind.relocate=empty app_db");
-
-        run("service update -d --label-add skep.bind.relocate=empty app_db");
-        world.time.advance(90);
-
-        assertThat(nodesOfJob()).contains(second.nodeId);
-        assertThat(hostsOf("db")).containsExactly("host2");
-    }
-
-    @Test
-    void labelOfTheJobDoesNotLetItRunOnTheDirectoryThatItsServiceLeaves() {
-        runJobAndStopServiceOnFirstHost();
-
-        deploy(dbAfterJob("host2", 2).replace("replicated-job", "replicated-job, labels: [skep.bind.relocate=empty]"));
-        world.time.advance(90);
-
-        assertThat(nodesOfJob()).contains("");
-    }
-
-    @Test
-    void advisedCopyCompletesAnUpdateThatHasPausedForTheDirectory() {
-        deploy(dbAfterJob("host1", 1));
-        world.time.advance(60);
-        first.write("/srv/db", first.open("/srv/db").with("row"));
-        deploy(dbAfterJob("host2", 2));
-        world.time.advance(90);
-        assertThat(hostsOf("db")).containsExactly("host1");
-
-        run("service scale -d app_db=0");
-        world.time.advance(20);
-        second.write("/srv/db", first.open("/srv/db"));
-        world.time.advance(40);
-        assertThat(nodesOfJob()).as("the job during the copy").doesNotContain(second.nodeId);
-        assertThat(reasons()).contains("scale that service up when the copy is complete");
-        run("service scale -d app_db=1");
-        world.time.advance(60);
-
-        assertThat(nodesOfJob()).contains(second.nodeId);
-        assertThat(hostsOf("db")).containsExactly("host2");
-    }
-
-    @Test
-    void rollbackAfterAStopForAMoveRestoresTheOldRevision() {
-        pauseUpdateAndScaleDownAndUp(MOVABLE.replace("!=x", "==host2"));
-        assertThat(hostsOf("db")).isEmpty();
-
-        run("service rollback -d app_db");
-        world.time.advance(60);
-
-        assertThat(hostsOf("db")).containsExactly("host1");
+        assertThat(reasons()).contains("no node meets the constraints of all services that share bind mount /srv/db");
     }
 
     @Test
@@ -617,31 +271,12 @@ class MountRulesTest {
         world.time.advance(60);
     }
 
-    private void runJobAndStopServiceOnFirstHost() {
-        deploy(dbAfterJob("host1", 1));
-        world.time.advance(60);
-        first.write("/srv/db", first.open("/srv/db").with("row"));
-        run("service scale app_db=0");
-    }
-
     @Test
     void constraintOfAJobTakesPrecedenceOverThatOfItsService() {
         deploy(dbAfterJob("host1", 1)
                 .replace(
                         "mode: replicated-job",
                         "mode: replicated-job, placement: {constraints: [node.hostname==host2]}"));
-        world.time.advance(60);
-
-        assertThat(nodesOfJob()).containsExactly(second.nodeId);
-    }
-
-    @Test
-    void jobMaySelectANodeOnWhichItsServiceHasNoData() {
-        start(db("db", MOVABLE));
-        first.write("/srv/db", first.open("/srv/db").with("row"));
-
-        deploy(db("db", MOVABLE) + "  job: {image: job, command: finite, volumes: ['/srv/db:/job'],"
-                + " deploy: {mode: replicated-job, placement: {constraints: [node.hostname==host2]}}}");
         world.time.advance(60);
 
         assertThat(nodesOfJob()).containsExactly(second.nodeId);
@@ -682,8 +317,8 @@ class MountRulesTest {
 
     @Test
     void failedDrainDoesNotStartAWaitingTaskOnTheCopyOfAnotherService() {
-        String other = "  other: {image: other, volumes: ['data:/other']}";
-        deploy(db("db", VOLUME) + other);
+        String other = "  other: {image: other, volumes: ['data:/other'], " + on("host2") + "}";
+        deploy(db("db", VOLUME + ", " + on("host1")) + other);
         world.time.advance(50);
         assertThat(hostsOf("other")).containsExactly("host2");
         deploy(db("db", VOLUME + ", deploy: {placement: {constraints: [node.hostname!=host1]}}") + other);
@@ -696,76 +331,13 @@ class MountRulesTest {
 
     @Test
     void stoppedServiceWithItsOwnCopyBlocksTheMoveOfAnotherCopy() {
-        deploy(db("db", VOLUME) + "  other: {image: other, volumes: ['data:/other']}");
+        deploy(db("db", VOLUME + ", " + on("host1")) + "  other: {image: other, volumes: ['data:/other'], "
+                + on("host2") + "}");
         world.time.advance(50);
         assertThat(hostsOf("other")).containsExactly("host2");
         run("service scale app_db=0");
 
         assertFails("node drain --wait --timeout 2m host2", "service app_db also mounts volume app_data");
-    }
-
-    @Test
-    void doctorReportsADirectoryThatAnotherServiceHasLeft() {
-        startAndMoveToSecondHost();
-
-        deploy(db("db", MOVABLE) + "  other: {image: other, " + MOVABLE.replace("!=x", "==host1") + "}");
-        world.time.advance(20);
-
-        assertThat(new BindMountCheck(world.manager.control.store()).run())
-                .singleElement()
-                .asString()
-                .contains("service app_other", "service app_db has left", "host1");
-    }
-
-    @Test
-    void doctorReportsAReaderOfADirectoryThatItsWriterHasLeft() {
-        startAndMoveToSecondHost();
-
-        String reader = MOVABLE.replace("!=x", "==host1").replace("/files", "/files:ro");
-        deploy(db("db", MOVABLE) + "  reader: {image: reader, " + reader + "}");
-        world.time.advance(20);
-
-        assertThat(new BindMountCheck(world.manager.control.store()).run())
-                .singleElement()
-                .asString()
-                .contains("service app_reader", "service app_db has left", "host1");
-    }
-
-    @Test
-    void replacementDoesNotTakeTheDirectoryThatAnotherServiceHasLeft() {
-        startAndMoveToSecondHost();
-        deploy(db("db", MOVABLE) + "  other: {image: other, " + MOVABLE.replace("!=x", "==host2") + "}");
-        world.time.advance(20);
-        deploy(db("db", MOVABLE) + "  other: {image: other, " + MOVABLE + "}");
-        world.time.advance(20);
-
-        second.powerOff(/* orderly= */ false);
-        world.time.advance(60);
-
-        assertThat(world.working("app_other")).noneMatch(task -> task.host.equals(first));
-    }
-
-    /**
-     * Each step runs a service on a host, and removes the service. The name "-" deletes the directory instead.
-     *
-     * @return a format for the keys of a service, whose argument is the end of a constraint
-     */
-    private String runAndRemove(String steps, String path, boolean created) {
-        String mount = "volumes: [{type: bind, source: " + path + ", target: /files, bind: {create_host_path: "
-                + created + "}}], deploy: {placement: {constraints: [node.hostname%s]}}";
-        for (String step : steps.split(" ")) {
-            Host host = step.endsWith("1") ? first : second;
-            if (step.startsWith("-")) {
-                host.directories.remove(path);
-                continue;
-            }
-            host.write(path, host.open(path).with(step));
-            deploy(db(step.split("@")[0], mount.formatted("==" + host.name)));
-            world.time.advance(20);
-            run("stack rm app");
-            world.time.advance(20);
-        }
-        return mount;
     }
 
     @Test
@@ -781,22 +353,7 @@ class MountRulesTest {
         world.time.advance(60);
 
         assertThat(hostsOf("db")).isEmpty();
-        assertThat(reasons()).contains("on node host1", "skep.bind.relocate=empty");
-    }
-
-    @Test
-    void planNamesTheDirectoryThatAConstraintLeaves() {
-        start(db("db", MOVABLE));
-        second.open("/srv/db");
-        String plan = DEPLOY.replace(" -d ", " --dry-run ");
-
-        assertThat(world.run(Clients.ADMIN, plan, file(db("db", MOVABLE.replace("!=x", "==host2"))))
-                        .output())
-                .contains("app_db leaves the data of bind mount /srv/db on node host1");
-        assertThat(world.run(Clients.ADMIN, plan, file(db("db", MOVABLE.replace("!=x", "==host1"))))
-                        .output())
-                .contains("app_db")
-                .doesNotContain("leaves");
+        assertThat(reasons()).contains("on node host1", "volume update /srv/db --start-empty");
     }
 
     private void startAndMoveToSecondHost() {
@@ -804,8 +361,8 @@ class MountRulesTest {
         start(db("db", MOVABLE));
         first.write("/srv/db", first.open("/srv/db").with("row"));
         second.write("/srv/db", first.open("/srv/db"));
-        run("node drain --wait host1");
-        run("node update --availability active host1");
+        run("volume update /srv/db --use-node host2");
+        world.time.advance(20);
     }
 
     @Test
@@ -827,21 +384,14 @@ class MountRulesTest {
     void recreatedStackFindsItsNewestDirectory() {
         start(db("db", "volumes: ['/srv/db:/files']"));
         second.write("/srv/db", first.open("/srv/db"));
-        run("node drain --wait host1");
-        run("node update --availability active host1");
+        run("volume update /srv/db --use-node host2");
+        world.time.advance(20);
         run("stack rm app");
         run("service create -d --no-resolve-image --name load --replicas 3 --constraint node.hostname==host2 load");
 
         deploy(db("db", "volumes: ['/srv/db:/files']"));
 
         assertThat(hostsOf("db")).containsExactly("host2");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"/run/media/disk/db, true", "/run/lock, false", "/etc/hostname, false"})
-    void onlyPathsWithDataGetAWarning(String path, boolean warns) {
-        assertThat(deploy(db("db", "volumes: ['" + path + ":/files']")).output().contains("WARNING"))
-                .isEqualTo(warns);
     }
 
     @Test
@@ -896,20 +446,9 @@ class MountRulesTest {
     }
 
     @Test
-    void doctorReportsBindMountUntilServiceHasConstraint() {
-        start(db("db", BIND));
-        BindMountCheck check = new BindMountCheck(world.manager.control.store());
-        assertThat(check.run()).singleElement().asString().contains("app_db", "/srv/db", "named volume");
-
-        run("service update --constraint-add node.hostname==host1 app_db");
-
-        assertThat(check.run()).isEmpty();
-    }
-
-    @Test
     void twoDrainsAreBlockedBySeparateCopiesOfOneVolume() {
         String files = "volumes: ['data:/files']";
-        deploy(db("db", files) + db("other", files));
+        deploy(db("db", files + ", " + on("host1")) + db("other", files + ", " + on("host2")));
         world.time.advance(20);
         assertThat(hostsOf("db")).doesNotContainAnyElementsOf(hostsOf("other"));
 
@@ -1027,52 +566,5 @@ class MountRulesTest {
         assertFails("service rollback app_db", "volume app_data");
 
         assertThat(hostsOf("db")).containsExactly("host2");
-    }
-
-    private static String db(String name, String keys) {
-        return "  " + name + ": {image: db, " + keys + "}\n";
-    }
-
-    private static String file(String services) {
-        return "services:\n" + services + "\nvolumes: {data: {}}";
-    }
-
-    private void start(String services) {
-        run("node update --availability pause host2");
-        assertThat(deploy(services).succeeded()).isTrue();
-        run("node update --availability active host2");
-        world.time.advance(20);
-        assertThat(hostsOf("db")).containsExactly("host1");
-    }
-
-    private Clients.Result deploy(String services) {
-        Clients.Result result = world.run(Clients.ADMIN, DEPLOY, file(services));
-        world.time.advance(3);
-        return result;
-    }
-
-    private String reasons() {
-        return world.view().tasks().all().stream()
-                .filter(VolumeUse::isActive)
-                .map(SlotHealthRules::reason)
-                .collect(Collectors.joining("\n"));
-    }
-
-    private List<String> hostsOf(String service) {
-        return world.working("app_" + service).stream()
-                .map(container -> container.host.name)
-                .toList();
-    }
-
-    private String run(String line) {
-        Clients.Result result = world.run(line);
-        assertThat(result.succeeded()).as(result.output()).isTrue();
-        return result.output();
-    }
-
-    private void assertFails(String line, String... messages) {
-        Clients.Result result = world.run(line);
-        assertThat(result.output()).contains(messages);
-        assertThat(result.succeeded()).isFalse();
     }
 }

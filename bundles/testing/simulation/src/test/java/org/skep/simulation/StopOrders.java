@@ -112,7 +112,7 @@ final class StopOrders {
         if (isDrained && destinations.isEmpty()) {
             return;
         }
-        // With new constraints, a user sends a task away from its volume on purpose.
+        // With new constraints, a user sends a task away from its data on purpose.
         boolean waitsByPolicy = isDrained
                 && new VolumeUse(world.view())
                         .volumes(task).stream()
@@ -127,15 +127,15 @@ final class StopOrders {
         world.require(
                 destinations.stream().anyMatch(host -> spec.getContainer().getMountsList().stream()
                         .allMatch(mount -> new HostRules(world).hasSource(host, mount)
-                                || Markers.choosesOtherFiles(spec, host, mount.getSource())
-                                || awaitsMove && isLocalVolume(host, mount)
+                                || awaitsMove && isLocalSource(host, mount)
                                 || service.getSpec().hasGlobal()
                                         && mount.getTarget().equals(Markers.OWNER_TARGET))),
                 "a stop is ordered only if a host can run the replacement with its data",
                 container);
     }
 
-    private static boolean isLocalVolume(Host host, Mount mount) {
-        return mount.getType() == Mount.Type.VOLUME && !host.sharedStorage.containsKey(mount.getSource());
+    private static boolean isLocalSource(Host host, Mount mount) {
+        return (mount.getType() == Mount.Type.VOLUME || !mount.getReadonly())
+                && !host.sharedStorage.containsKey(mount.getSource());
     }
 }

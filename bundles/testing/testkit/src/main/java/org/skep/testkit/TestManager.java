@@ -30,6 +30,8 @@ import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.session.Inbox;
 import org.skep.protocol.session.MessageSink;
+import org.skep.protocol.volume.HostPathState;
+import org.skep.protocol.volume.VolumeReport;
 import org.skep.scheduler.Scheduler;
 import org.skep.stacks.ReleaseReconciler;
 import org.skep.stacks.StackOperations;
@@ -137,9 +139,9 @@ final class TestManager {
         consensus.setLeading(true);
         store.gainLeadership();
         managerStore.bindProposer(leadership);
-        Orchestrator orchestrator = new Orchestrator(store, loops, TestManager::pullImage);
+        Orchestrator orchestrator = new Orchestrator(store, loops, TestManager::respond);
         Allocator allocator = new Allocator(store, loops);
-        Scheduler scheduler = new Scheduler(store, loops, TestManager::pullImage);
+        Scheduler scheduler = new Scheduler(store, loops, TestManager::respond);
         orchestrator.start();
         allocator.start();
         scheduler.start();
@@ -161,9 +163,14 @@ final class TestManager {
     }
 
     /** The simulated nodes have all images. */
-    private static MessageSink<ToNode> pullImage(String nodeId, ReachRequest request, MessageSink<FromNode> responses) {
+    private static MessageSink<ToNode> respond(String nodeId, ReachRequest request, MessageSink<FromNode> responses) {
         FromNode.Builder response = FromNode.newBuilder();
-        response.getImagePullBuilder();
+        if (request.hasVolumeQuery()) {
+            VolumeReport.Builder report = response.getVolumeReportBuilder();
+            request.getVolumeQuery().getPathsList().forEach(path -> report.putPaths(path, HostPathState.PATH_PRESENT));
+        } else {
+            response.getImagePullBuilder();
+        }
         responses.take(response.build());
         responses.end();
         return new Inbox<>();

@@ -16,6 +16,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.advice.RecoveryAdvice;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.value.ShellWords;
 import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.HostPathUse;
@@ -130,9 +131,10 @@ public record SourceCheck(View view, MountSearch search, Task task) {
 
     private boolean lacksPath(Source source, Volume volume, String nodeId, HostPathState state) {
         if (state == HostPathState.PATH_UNKNOWN) {
-            // A node with skepd checks the path itself, but the task should not wait on a node that lacks the path.
-            return source.mayCreate()
-                    && mustExist(task, source, volume)
+            // A node with dockerd never responds, and rejects a task whose mount cannot create its source.
+            boolean isSilent =
+                    view.nodes().get(nodeId).filter(StockEngine::runsOn).isEmpty();
+            return (source.mayCreate() ? mustExist(task, source, volume) : isSilent)
                     && VolumeLocations.inUseOn(volume, nodeId).isEmpty();
         }
         if (Sources.storage(task, volume) == HostPathUse.Storage.NETWORK
@@ -141,6 +143,7 @@ public record SourceCheck(View view, MountSearch search, Task task) {
         }
         Optional<VolumeLocation> location = VolumeLocations.find(volume, nodeId);
         boolean hasOtherFiles = source.kind() == MountKind.NO_DATA
+                && Sources.storage(task, volume) == HostPathUse.Storage.LOCAL
                 && location.filter(copy -> state == HostPathState.PATH_EMPTY
                                 ? copy.getCreated() && copy.getPerNode()
                                 : copy.getState() == VolumeLocation.State.OUTDATED

@@ -123,6 +123,12 @@ public final class DrainMoves {
                 || !needsMove(volume.get(), source.getId(), view)) {
             return;
         }
+        // The failed move of a host path keeps tasks on the node, but must not bring new tasks there.
+        if (volume.get().hasHostPath()
+                && activeTasks(List.of(volume.get()), view).stream()
+                        .noneMatch(task -> task.getNodeId().equals(source.getId()))) {
+            return;
+        }
         // A volume has one move. Two drained nodes with separate copies would overwrite each other's failure forever.
         if (DrainRules.hasFailed(volume.get())
                 && !volume.get().getMove().getFromNodeId().equals(source.getId())

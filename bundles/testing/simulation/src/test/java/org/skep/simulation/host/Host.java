@@ -14,6 +14,7 @@ import org.skep.agent.volume.MarkerFile;
 import org.skep.agent.volume.NodeVolumes;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmMembership;
+import org.skep.api.runtime.PathIdentity;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.session.Dispatcher;
@@ -24,6 +25,10 @@ import org.skep.volume.local.LocalVolumeDriver;
 public final class Host {
 
     public static final String SHARED_PATH = "/mnt/";
+
+    /** The mount point of each host's second disk. */
+    public static final String DISK_PATH = "/srv";
+
     public static final long NANO_CPUS = 4_000_000_000L;
     public static final long MEMORY_BYTES = 4L << 30;
 
@@ -54,6 +59,7 @@ public final class Host {
     private final DriverRegistry drivers;
     private Optional<Dispatcher> leader = Optional.empty();
     private boolean partitioned;
+    private Optional<Map<String, Data>> unmountedDisk = Optional.empty();
 
     public Host(String name, int gpus, Path directory, SimulatedTime time, ContainerObserver observer) {
         this.name = name;
@@ -95,6 +101,29 @@ public final class Host {
             write(source, Data.empty());
         }
         return read(source).orElseThrow();
+    }
+
+    /** @param leavesDirectories whether the root disk has empty directories with the same paths */
+    public void unmountDisk(boolean leavesDirectories) {
+        Map<String, Data> disk = new HashMap<>(directories);
+        disk.keySet().removeIf(path -> !path.startsWith(DISK_PATH));
+        unmountedDisk = Optional.of(disk);
+        directories.keySet().removeAll(disk.keySet());
+        disk.keySet().stream().filter(any -> leavesDirectories).forEach(this::open);
+    }
+
+    public void mountDisk() {
+        directories.keySet().removeIf(path -> path.startsWith(DISK_PATH));
+        directories.putAll(unmountedDisk.orElseThrow());
+        unmountedDisk = Optional.empty();
+    }
+
+    PathIdentity identify(String path) {
+        return new PathIdentity(
+                read(path)
+                        .map(data -> Integer.toString(System.identityHashCode(data.origin())))
+                        .orElse(""),
+                path.startsWith(DISK_PATH) && unmountedDisk.isEmpty() ? DISK_PATH : "/");
     }
 
     private Optional<Map<String, Data>> storage(String source) {

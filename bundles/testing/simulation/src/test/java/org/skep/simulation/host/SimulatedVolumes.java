@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.skep.api.file.DirectoryTree;
+import org.skep.api.runtime.PathIdentity;
 import org.skep.api.runtime.PathStatus;
 import org.skep.api.runtime.RuntimeVolume;
 import org.skep.api.runtime.RuntimeVolumes;
@@ -87,6 +88,11 @@ public final class SimulatedVolumes implements RuntimeVolumes {
         return host.read(path.toString())
                 .map(data -> data.writes().isEmpty() ? PathStatus.EMPTY : PathStatus.PRESENT)
                 .orElse(PathStatus.MISSING);
+    }
+
+    @Override
+    public PathIdentity describePath(Path path) {
+        return host.identify(path.toString());
     }
 
     @Override
