@@ -1,6 +1,7 @@
 package org.skep.agent;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -102,7 +103,11 @@ final class AssignedTasks {
     void apply(AssignmentsMessage message) {
 
         Set<String> assigned = new HashSet<>();
-        for (AssignmentChange change : message.getChangesList()) {
+        // Known tasks come first, because a new task gets anonymous volumes only from a task that is to be stopped.
+        List<AssignmentChange> changes = new ArrayList<>(message.getChangesList());
+        changes.sort(Comparator.comparing(
+                change -> !tasks.containsKey(change.getAssignment().getTask().getId())));
+        for (AssignmentChange change : changes) {
             if (!change.getAssignment().hasTask()) {
                 continue;
             }

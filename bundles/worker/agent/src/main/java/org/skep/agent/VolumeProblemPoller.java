@@ -11,10 +11,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.agent.support.DriverRegistry;
-import org.skep.agent.task.TaskAttachments;
 import org.skep.agent.task.TaskManager;
 import org.skep.api.volume.VolumeDriver;
-import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.store.loop.Loop;
 import org.slf4j.Logger;
@@ -47,10 +45,9 @@ record VolumeProblemPoller(
         loop.after(INTERVAL, () -> {
             tasks.get().forEach(TaskManager::reportDriverCall);
             // This includes the tasks that wait for another task's mount of the same volume.
-            List<Task> users = tasks.get().stream()
+            List<TaskManager> users = tasks.get().stream()
                     .filter(task -> task.status().getState().getNumber() <= TaskState.RUNNING_VALUE)
-                    .map(TaskManager::task)
-                    .filter(task -> !TaskAttachments.volumeNames(task).isEmpty())
+                    .filter(task -> !task.volumeNames().isEmpty())
                     .toList();
             if (last.isEmpty() && users.isEmpty()) {
                 schedule(last);
@@ -80,12 +77,12 @@ record VolumeProblemPoller(
         return problems;
     }
 
-    private static Map<String, String> byTask(List<Task> users, Map<String, String> byVolume) {
+    private static Map<String, String> byTask(List<TaskManager> users, Map<String, String> byVolume) {
         return users.stream()
-                .flatMap(task -> TaskAttachments.volumeNames(task).stream()
+                .flatMap(task -> task.volumeNames().stream()
                         .flatMap(volume -> Stream.ofNullable(byVolume.get(volume)))
                         .limit(1)
-                        .map(problem -> Map.entry(task.getId(), shorten(problem))))
+                        .map(problem -> Map.entry(task.task().getId(), shorten(problem))))
                 .limit(MAX_PROBLEMS)
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }

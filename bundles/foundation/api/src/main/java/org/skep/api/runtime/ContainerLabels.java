@@ -1,5 +1,7 @@
 package org.skep.api.runtime;
 
+import java.util.Map;
+
 /** The container labels that Skep sets or interprets. */
 public final class ContainerLabels {
 
@@ -15,6 +17,9 @@ public final class ContainerLabels {
     /** The name of the Compose project. As in Docker Compose, such a container keeps running when it is unhealthy. */
     public static final String PROJECT = "com.docker.compose.project";
 
+    /** A number. A task with a higher number than the task that it replaces gets new anonymous volumes. */
+    public static final String VOLUME_GENERATION = "org.skep.volume-generation";
+
     /** The ports that the routing mesh and HTTP routes use, separated by commas, for a task with further networks. */
     public static final String INGRESS_PORTS = "org.skep.ingress-ports";
 
@@ -29,4 +34,10 @@ public final class ContainerLabels {
     public static final String SECRET_VARIABLE = "org.skep.secret-variable.";
 
     private ContainerLabels() {}
+
+    /** Returns the value of {@link #VOLUME_GENERATION}, or 0 if the label is missing or not a number. */
+    public static long volumeGeneration(Map<String, String> labels) {
+        String value = labels.getOrDefault(VOLUME_GENERATION, "");
+        return value.matches("[0-9]{1,18}") ? Long.parseLong(value) : 0;
+    }
 }

@@ -1,6 +1,8 @@
 package org.skep.api.runtime;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.skep.api.SkepException;
 
@@ -20,6 +22,21 @@ public interface TaskController extends AutoCloseable {
      * @throws org.skep.api.SkepException to reject the task with that message
      */
     void prepare() throws InterruptedException;
+
+    /** Called instead of {@link #prepare()}. A runtime whose images can declare volumes overrides this method. */
+    default void prepare(ImageVolumeOptions imageVolumes) throws InterruptedException {
+        prepare();
+    }
+
+    /**
+     * Returns the anonymous volumes of a task that this or a previous daemon run has prepared: the volumes at the given
+     * targets, and the image's volumes that are not part of another mount. A runtime without images returns nothing.
+     *
+     * @param declaredTargets the normalized targets of the task's mounts that are anonymous volumes
+     */
+    default List<AnonymousMount> anonymousMounts(Set<String> declaredTargets) throws InterruptedException {
+        return List.of();
+    }
 
     /**
      * Starts the task. If the task has a health check, blocks until it is healthy for the first time. May also return

@@ -2,7 +2,6 @@ package org.skep.orchestrator.plan;
 
 import java.util.Optional;
 import org.skep.protocol.ContainerSpec;
-import org.skep.protocol.Mount;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskOrBuilder;
 import org.skep.protocol.TaskPorts;
@@ -34,14 +33,8 @@ final class ResumableContainer {
         return spec.toBuilder().clearForceUpdate().build();
     }
 
-    /**
-     * Returns whether the container uses secrets, configs or anonymous volumes. These are removed with their task, so
-     * the container cannot be reused.
-     */
+    /** Secrets and configs are removed with their task, so a container that uses them cannot be reused. */
     private static boolean hasTaskScopedResources(ContainerSpec container) {
-        return container.getSecretsCount() + container.getConfigsCount() > 0
-                || container.getMountsList().stream()
-                        .anyMatch(mount -> mount.getType() == Mount.Type.VOLUME
-                                && mount.getSource().isEmpty());
+        return container.getSecretsCount() + container.getConfigsCount() > 0;
     }
 }

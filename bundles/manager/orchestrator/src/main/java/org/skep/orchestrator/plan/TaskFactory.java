@@ -23,10 +23,12 @@ public final class TaskFactory {
     private TaskFactory() {}
 
     public static Task newTask(Service service, SlotKey slot, TaskState desired, View view, Instant now) {
-        Optional<Task> previous = Slot.of(service, view, slot).map(Slot::newest);
+        Optional<Slot> existing = Slot.of(service, view, slot);
+        Optional<Task> previous = existing.map(Slot::newest);
         Task.Builder task = fromSpec(withSpecToRun(service, previous), slot, desired, view, now);
         // If the slot was stopped temporarily, the new task reuses the previous task's container.
         previous.flatMap(old -> ResumableContainer.find(old, task)).ifPresent(task::setResumes);
+        existing.flatMap(tasks -> Predecessors.find(tasks, task)).ifPresent(task::setPredecessorId);
         return task.build();
     }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.skep.orchestrator.plan.DirtyServices;
+import org.skep.orchestrator.plan.Predecessors;
 import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.Cluster;
@@ -65,7 +66,13 @@ public final class TaskReaper implements Reconciler {
     public void changed(View view, List<Change> changes) throws InterruptedException {
         for (Change change : changes) {
             if (change.kind() == Kind.TASK && !change.deleted()) {
-                markIfDirty((Task) change.after());
+                Task task = (Task) change.after();
+                markIfDirty(task);
+                // The start of a task releases the predecessor that was kept for its anonymous volumes.
+                view.tasks()
+                        .get(task.getPredecessorId())
+                        .filter(TaskReaper::hasAnonymousVolumes)
+                        .ifPresent(this::markIfDirty);
             } else if (change.kind() == Kind.NODE && change.deleted()) {
                 view.tasks().onNode(change.id()).forEach(this::markIfDirty);
             } else if (change.kind() == Kind.SERVICE && updateEnded(change)) {
@@ -168,10 +175,17 @@ public final class TaskReaper implements Reconciler {
         if (keep < 0 || finishedTasks.size() <= keep) {
             return List.of();
         }
+        // A node deletes anonymous volumes with the last task that has them.
+        Set<String> predecessors = Predecessors.needed(slot);
         return finishedTasks.stream()
                 .limit(finishedTasks.size() - keep)
+                .filter(task -> !(hasAnonymousVolumes(task) && predecessors.contains(task.getId())))
                 .map(Task::getId)
                 .toList();
+    }
+
+    private static boolean hasAnonymousVolumes(Task task) {
+        return task.getStatus().getAnonymousVolumesCount() > 0;
     }
 
     /** A job's completed task is kept, because the job would otherwise run again. */

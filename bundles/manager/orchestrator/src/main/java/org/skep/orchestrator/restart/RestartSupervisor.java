@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.skep.orchestrator.plan.Predecessors;
 import org.skep.orchestrator.plan.RestartRules;
 import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.Slot;
@@ -105,6 +106,8 @@ public final class RestartSupervisor {
         Task newest = toReplace.get(toReplace.size() - 1);
         Task.Builder replacement =
                 TaskFactory.newTask(service, slot.key(), TaskState.READY, plan.view(), plan.now()).toBuilder();
+        // During a start-first update or a canary, the slot has another active task with its own anonymous volumes.
+        replacement.setPredecessorId(Predecessors.forReplacementOf(toReplace.get(0)));
         if (TaskStates.hasEnded(newest) && !TaskStates.isDisplaced(newest, plan.view())) {
             replacement.setCrashLoop(RestartBackoff.nextCrashLoop(newest, replacement.build(), plan.now()));
         }

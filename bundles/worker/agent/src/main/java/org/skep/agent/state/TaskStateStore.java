@@ -2,6 +2,7 @@ package org.skep.agent.state;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -18,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores task state across daemon restarts, in one small file per task under {@code worker/NODE_ID}. Files are not
- * synced, because a host crash also ends the tasks. A write error is only logged: at worst, the task is not adopted
- * after the next restart.
+ * Stores task state across daemon restarts, in one small file per task under {@code worker/NODE_ID}. A host crash ends
+ * the tasks, so only files with anonymous volumes, which outlive their task, are synced. A write error is only logged:
+ * at worst, the task is not adopted after the next restart.
  */
 public final class TaskStateStore {
 
@@ -99,10 +100,23 @@ public final class TaskStateStore {
     public void save(WorkerTask task) {
         Path file = file(task.getTask().getId());
         try {
-            DurableFile.writeWithoutSync(
-                    file, TaskRegistryAuth.withoutAuth(task).toByteArray());
+            byte[] content = TaskRegistryAuth.withoutAuth(task).toByteArray();
+            if (task.getAnonymousVolumesCount() > 0) {
+                writeSynced(file, content);
+            } else {
+                DurableFile.writeWithoutSync(file, content);
+            }
         } catch (IOException e) {
             LOG.warn("cannot write the state of a task to {}: {}", file, e.toString());
+        }
+    }
+
+    private static void writeSynced(Path file, byte[] content) throws IOException {
+        try {
+            DurableFile.write(file, content);
+        } catch (ClosedByInterruptException e) {
+            // The task's action was cancelled. The next change of the task's status syncs the file.
+            DurableFile.writeWithoutSync(file, content);
         }
     }
 

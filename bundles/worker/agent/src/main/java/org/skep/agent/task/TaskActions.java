@@ -11,10 +11,15 @@ import org.skep.api.SkepException;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskExit;
+import org.skep.api.text.FailureText;
 import org.skep.protocol.TaskState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The blocking steps of one task's lifecycle. {@link TaskManager} runs one step at a time, on a worker thread. */
 final class TaskActions {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TaskActions.class);
 
     /** What this daemon run has established about the task's container or process, through the current driver. */
     private enum Container {
@@ -30,6 +35,7 @@ final class TaskActions {
     private final TaskContext context;
     private final TaskRecord record;
     private final ControllerHandle controllerHandle;
+    private final ReplicaVolumeTracker replicaVolumes;
 
     private volatile Container container = Container.UNCHECKED;
     private volatile boolean logArchived;
@@ -39,6 +45,8 @@ final class TaskActions {
         this.context = context;
         this.record = record;
         this.controllerHandle = controllerHandle;
+        this.replicaVolumes = context.attachments().replicaVolumes();
+        replicaVolumes.register(record, controllerHandle);
     }
 
     void onRuntimeRemoved() {
@@ -81,7 +89,8 @@ final class TaskActions {
                     // A previous daemon run prepared the task. Its container and mounts may be gone.
                     prepare();
                 }
-                controllerHandle.controller().start();
+                replicaVolumes.requireExclusive(record);
+                start();
                 Optional<TaskExit> exit = controllerHandle.exit();
                 if (exit.isPresent()) {
                     // The task has already exited. Do not report RUNNING, because the managers would then stop the task
@@ -101,6 +110,7 @@ final class TaskActions {
                         return new Outcome.Exited(
                                 new TaskExit(-1, "its container or process no longer exists on this node"));
                     }
+                    recordUnknownVolumes();
                     context.attachments().networks().notifyConnected(record.content());
                 }
             }
@@ -114,13 +124,47 @@ final class TaskActions {
         return new Outcome.Done();
     }
 
+    /** A container that fails or is not healthy yet may already have written to its volumes. */
+    private void start() throws InterruptedException {
+        try {
+            controllerHandle.controller().start();
+        } catch (SkepException e) {
+            recordUnknownVolumes();
+            throw e;
+        }
+        recordUnknownVolumes();
+    }
+
+    /** An error must not end the task, which may be running. */
+    private void recordUnknownVolumes() throws InterruptedException {
+        try {
+            if (record.content().getAnonymousVolumesCount() == 0) {
+                replicaVolumes.recordMounted(record, controllerHandle.controller());
+            }
+        } catch (SkepException e) {
+            if (e.code().equals(RuntimeDriver.UNAVAILABLE)) {
+                throw e;
+            }
+            LOG.warn(
+                    "cannot report the anonymous volumes of task {}: {}",
+                    record.task().getId(),
+                    FailureText.describe(
+                            e.getMessage(), "task inspect " + record.task().getId()));
+        }
+    }
+
     private void prepare() throws InterruptedException {
+        replicaVolumes.inherit(record);
         context.attachments().attach(record);
         if (context.secretFiles().provide(record)) {
             // An earlier controller has a task description without the secrets.
             controllerHandle.reset();
         }
-        controllerHandle.controller().prepare();
+        controllerHandle.controller().prepare(new AnonymousVolumes(record.content()).imageVolumeOptions());
+        // The runtime inspects each container after its start, so a task without volumes needs no request here.
+        if (!new AnonymousVolumes(record.content()).all().isEmpty()) {
+            replicaVolumes.recordMounted(record, controllerHandle.controller());
+        }
         container = Container.PREPARED;
     }
 
@@ -193,7 +237,7 @@ final class TaskActions {
         if (!context.attachments().detach(record) && !abandoning) {
             return new Outcome.Waiting("a driver that the task used is missing");
         }
-        context.attachments().removeAnonymousVolumes(record.task());
+        replicaVolumes.release(record);
         return new Outcome.Done();
     }
 

@@ -1,13 +1,11 @@
 package org.skep.agent.task;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.skep.agent.state.TaskRecord;
@@ -61,6 +59,7 @@ public final class TaskAttachments {
     private final NodeVolumes volumes;
     private final VolumeOwnership volumeOwnership;
     private final TaskNetworks networks;
+    private final ReplicaVolumeTracker replicaVolumes;
     private final DriverCallTracker calls = new DriverCallTracker();
 
     /** Serializes driver calls for the same volume. */
@@ -72,6 +71,7 @@ public final class TaskAttachments {
     public TaskAttachments(DriverRegistry drivers, SwarmNetworks networks, BooleanSupplier awaitingDrivers) {
         this.drivers = drivers;
         this.volumes = new NodeVolumes(drivers);
+        this.replicaVolumes = new ReplicaVolumeTracker(volumes, calls);
         this.volumeOwnership = new VolumeOwnership(drivers);
         this.networks = new TaskNetworks(drivers, networks, calls, awaitingDrivers);
     }
@@ -82,7 +82,7 @@ public final class TaskAttachments {
         volumeMounts(task).stream()
                 .filter(mount -> record.containsVolumePaths(mount.getTarget()))
                 .forEach(mount ->
-                        users(taskIdsByVolume, volume(task, mount).name()).add(task.getId()));
+                        users(taskIdsByVolume, volume(record, mount).name()).add(task.getId()));
         networks.restore(record);
     }
 
@@ -96,21 +96,22 @@ public final class TaskAttachments {
         recordPaths(record);
         Task task = record.task();
         for (Mount mount : volumeMounts(task)) {
-            try (DriverCallTracker.Scope call = beginCall(task, mount, "mount");
-                    KeyedLock.Handle lock = locks.lock(volume(task, mount).name())) {
+            try (DriverCallTracker.Scope call = beginCall(record, mount, "mount");
+                    KeyedLock.Handle lock =
+                            locks.lock(volume(record.content(), mount).name())) {
                 checkData(task, mount);
                 if (attachFromEngine(record, mount)) {
                     continue;
                 }
                 VolumeDriver driver = volumeDriver(mount);
-                users(taskIdsByVolume, volume(task, mount).name()).add(task.getId());
+                users(taskIdsByVolume, volume(record.content(), mount).name()).add(task.getId());
                 if (!record.content().containsVolumePaths(mount.getTarget())) {
                     record.update(builder -> builder.putVolumePaths(mount.getTarget(), PENDING));
                 }
                 Path path = DriverErrorMapper.call(
                         "volume driver " + driverName(mount),
-                        "mount volume " + volume(task, mount).name(),
-                        () -> driver.mount(volume(task, mount), task.getId()));
+                        "mount volume " + volume(record.content(), mount).name(),
+                        () -> driver.mount(volume(record.content(), mount), task.getId()));
                 volumeOwnership.chownIfNew(path, task);
                 record.update(builder -> builder.putVolumePaths(mount.getTarget(), path.toString()));
             }
@@ -135,11 +136,11 @@ public final class TaskAttachments {
         }
     }
 
-    private DriverCallTracker.Scope beginCall(Task task, Mount mount, String verb) {
+    private DriverCallTracker.Scope beginCall(TaskRecord record, Mount mount, String verb) {
         return calls.begin(
-                task,
+                record.task(),
                 "volume driver " + driverName(mount) + " to " + verb + " volume "
-                        + volume(task, mount).name(),
+                        + volume(record.content(), mount).name(),
                 () -> drivers.volumeDriver(driverName(mount)));
     }
 
@@ -153,16 +154,14 @@ public final class TaskAttachments {
 
     /** Returns whether the engine provides the mount's volume. */
     private boolean attachFromEngine(TaskRecord record, Mount mount) throws InterruptedException {
-        VolumeDescription volume = volume(record.task(), mount);
+        VolumeDescription volume = volume(record.content(), mount);
         boolean inUse = taskIdsByVolume.containsKey(volume.name());
-        if (!isInEngine(record.content(), mount)
-                && !volumes.usesEngine(
-                        driverName(mount), volume, mount.getSource().isEmpty(), inUse)) {
+        if (!isInEngine(record.content(), mount) && !volumes.usesEngine(driverName(mount), volume, inUse)) {
             return false;
         }
         String path = mount.getVolumeOptions().getSubpath().isEmpty()
                 ? IN_ENGINE
-                : volumes.directoryForSubpath(runtimeVolume(mount))
+                : volumes.directoryForSubpath(runtimeVolume(record.content(), mount))
                         .map(Path::toString)
                         .orElse(IN_ENGINE);
         users(taskIdsByVolume, volume.name()).add(record.task().getId());
@@ -174,10 +173,10 @@ public final class TaskAttachments {
         return record.getVolumePathsOrDefault(mount.getTarget(), PENDING).equals(IN_ENGINE);
     }
 
-    static RuntimeVolume runtimeVolume(Mount mount) {
+    static RuntimeVolume runtimeVolume(WorkerTask record, Mount mount) {
         Mount.VolumeOptions options = mount.getVolumeOptions();
         return new RuntimeVolume(
-                mount.getSource(),
+                volume(record, mount).name(),
                 driverName(mount),
                 options.getDriverConfig().getOptionsMap(),
                 options.getLabelsMap());
@@ -196,13 +195,14 @@ public final class TaskAttachments {
                 var driver = drivers.volumeDriver(driverName(mount));
                 boolean inEngine = isInEngine(record.content(), mount);
                 if (inEngine || driver.isPresent()) {
-                    try (DriverCallTracker.Scope call = beginCall(task, mount, "unmount");
+                    try (DriverCallTracker.Scope call = beginCall(record, mount, "unmount");
                             KeyedLock.Handle lock =
-                                    locks.lock(volume(task, mount).name())) {
+                                    locks.lock(volume(record.content(), mount).name())) {
                         if (!inEngine) {
-                            release(() -> driver.get().unmount(volume(task, mount), task.getId()));
+                            release(() -> driver.get().unmount(volume(record.content(), mount), task.getId()));
                         }
-                        removeUser(taskIdsByVolume, volume(task, mount).name(), task);
+                        removeUser(
+                                taskIdsByVolume, volume(record.content(), mount).name(), task);
                     }
                     record.update(builder -> builder.removeVolumePaths(mount.getTarget()));
                 }
@@ -210,22 +210,6 @@ public final class TaskAttachments {
         }
         networks.detach(record);
         return record.content().getVolumePathsCount() == 0 && record.content().getNetworkNamesCount() == 0;
-    }
-
-    /** Deletes the anonymous volumes of the task. */
-    void removeAnonymousVolumes(Task task) throws InterruptedException {
-        for (Mount mount : volumeMounts(task)) {
-            if (mount.getSource().isEmpty()) {
-                var driver = drivers.volumeDriver(driverName(mount));
-                if (driver.isPresent()) {
-                    try (DriverCallTracker.Scope call = beginCall(task, mount, "remove");
-                            KeyedLock.Handle lock =
-                                    locks.lock(volume(task, mount).name())) {
-                        release(() -> driver.get().remove(volume(task, mount)));
-                    }
-                }
-            }
-        }
     }
 
     /**
@@ -246,6 +230,10 @@ public final class TaskAttachments {
 
     DriverCallTracker calls() {
         return calls;
+    }
+
+    ReplicaVolumeTracker replicaVolumes() {
+        return replicaVolumes;
     }
 
     TaskNetworks networks() {
@@ -324,18 +312,10 @@ public final class TaskAttachments {
         return name.isEmpty() ? DEFAULT_VOLUME_DRIVER : name;
     }
 
-    private static VolumeDescription volume(Task task, Mount mount) {
-        String name = mount.getSource().isEmpty() ? anonymousVolumeName(task, mount) : mount.getSource();
+    private static VolumeDescription volume(WorkerTask record, Mount mount) {
         return new VolumeDescription(
-                name, mount.getVolumeOptions().getDriverConfig().getOptionsMap());
-    }
-
-    /** Returns a name that is unique per task and mount target, and stable across daemon restarts. */
-    private static String anonymousVolumeName(Task task, Mount mount) {
-        String key = task.getId() + mount.getTarget();
-        return UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8))
-                .toString()
-                .replace("-", "");
+                new AnonymousVolumes(record).name(mount),
+                mount.getVolumeOptions().getDriverConfig().getOptionsMap());
     }
 
     static Set<String> users(Map<String, Set<String>> all, String resourceName) {
@@ -351,11 +331,15 @@ public final class TaskAttachments {
                 == null;
     }
 
+    interface ReleaseCall {
+        void run() throws InterruptedException;
+    }
+
     /**
      * Runs a driver call that releases a resource. Rethrows temporary errors and interrupts, so that the caller
      * retries. Permanent errors are only logged.
      */
-    static void release(Runnable call) throws InterruptedException {
+    static void release(ReleaseCall call) throws InterruptedException {
         try {
             call.run();
         } catch (RuntimeException | LinkageError e) {
@@ -376,9 +360,9 @@ public final class TaskAttachments {
                         .anyMatch(names.network()::contains);
     }
 
-    public static List<String> volumeNames(Task task) {
-        return volumeMounts(task).stream()
-                .map(mount -> volume(task, mount).name())
+    static List<String> volumeNames(WorkerTask record) {
+        return volumeMounts(record.getTask()).stream()
+                .map(mount -> volume(record, mount).name())
                 .toList();
     }
 }

@@ -1,6 +1,7 @@
 package org.skep.agent.task;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.skep.agent.state.TaskRecord;
@@ -98,6 +99,10 @@ public final class TaskManager {
 
     public Task task() {
         return record.task();
+    }
+
+    public List<String> volumeNames() {
+        return TaskAttachments.volumeNames(record.content());
     }
 
     public TaskStatus status() {
@@ -285,7 +290,7 @@ public final class TaskManager {
                     credentialsChanged = false;
                     controllerHandle.reset();
                 }
-                setStatus(TaskStateMachine.statusDuring(status(), action));
+                setStatus(TaskStateMachine.statusDuring(withVolumes(action), action));
                 run(action);
             }
         }
@@ -367,7 +372,7 @@ public final class TaskManager {
             handleOutcome(action, new Outcome.Exited(new TaskExit(-1, "its host restarted", true)));
             return;
         }
-        TaskStatus before = status();
+        TaskStatus before = withVolumes(action);
         TaskStatus after = TaskStateMachine.statusAfter(before, action, withoutFalseCompletion(outcome));
         if (after != before) {
             setStatus(
@@ -378,6 +383,11 @@ public final class TaskManager {
         } else if (!(outcome instanceof Outcome.Waiting)) {
             advance();
         }
+    }
+
+    /** Only a task that starts reports anonymous volumes, because the leader then selects it as a predecessor. */
+    private TaskStatus withVolumes(Action action) {
+        return action == Action.START ? new AnonymousVolumes(record.content()).addTo(status()) : status();
     }
 
     /** Many programs exit with 0 on SIGTERM, so a job's status 0 counts only if nothing can have stopped the job. */
@@ -416,11 +426,15 @@ public final class TaskManager {
         }
     }
 
-    /** Reports that a status from an earlier boot still holds, as it can for a task on a remote engine. */
+    /**
+     * Reports that a status from an earlier boot still holds, as it can for a task on a remote engine. Also adds the
+     * anonymous volumes that the adoption has found.
+     */
     private void confirmStatus() {
-        if (!status().getBootId().equals(record.currentBootId())) {
-            record.setStatus(
-                    status().toBuilder().setBootId(record.currentBootId()).build());
+        TaskStatus confirmed = new AnonymousVolumes(record.content())
+                .addTo(status().toBuilder().setBootId(record.currentBootId()).build());
+        if (!confirmed.equals(status())) {
+            record.setStatus(confirmed);
             onStatusChange.accept(status());
         }
     }

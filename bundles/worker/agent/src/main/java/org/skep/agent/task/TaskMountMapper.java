@@ -33,7 +33,7 @@ final class TaskMountMapper {
                         case VOLUME ->
                             TaskAttachments.isInEngine(record, mount)
                                     ? TaskMount.of(
-                                            TaskAttachments.runtimeVolume(mount),
+                                            TaskAttachments.runtimeVolume(record, mount),
                                             mount.getVolumeOptions().getSubpath(),
                                             mount.getTarget(),
                                             mount.getReadonly(),

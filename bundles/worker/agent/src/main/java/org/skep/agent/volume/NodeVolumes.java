@@ -40,8 +40,7 @@ public record NodeVolumes(DriverRegistry drivers) {
      *
      * @param inUse whether another task on this node has mounted the volume
      */
-    public boolean usesEngine(String driver, VolumeDescription volume, boolean anonymous, boolean inUse)
-            throws InterruptedException {
+    public boolean usesEngine(String driver, VolumeDescription volume, boolean inUse) throws InterruptedException {
         Optional<RuntimeVolumes> engine = engine();
         if (engine.isEmpty() || !mayBeInEngine(driver, volume)) {
             return false;
@@ -61,7 +60,7 @@ public record NodeVolumes(DriverRegistry drivers) {
             localDriver().remove(volume);
             return true;
         }
-        return own.isEmpty() && !anonymous;
+        return own.isEmpty();
     }
 
     private boolean mayBeInEngine(String driver, VolumeDescription volume) {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.node.SwarmMembership;
 import org.skep.protocol.Task;
+import org.skep.protocol.worker.ReplicaVolume;
 import org.skep.protocol.worker.WorkerTask;
 
 class TaskStateStoreTest {
@@ -37,6 +38,20 @@ class TaskStateStoreTest {
         Files.writeString(stateDir.resolve("worker/n1/t3.new"), "half");
 
         assertThat(state.load()).containsExactly(TASK);
+    }
+
+    @Test
+    void aCancelledActionStillStoresAnonymousVolumes() {
+        WorkerTask task = TASK.toBuilder()
+                .putAnonymousVolumes("/data", ReplicaVolume.getDefaultInstance())
+                .build();
+        TaskStateStore state = state("n1");
+
+        Thread.currentThread().interrupt();
+        state.save(task);
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(state.load()).containsExactly(task);
     }
 
     @Test

@@ -56,6 +56,7 @@ import org.skep.runtime.docker.container.DockerTaskController;
 import org.skep.runtime.docker.container.EngineDiskUsage;
 import org.skep.runtime.docker.container.EngineLogDefaults;
 import org.skep.runtime.docker.container.EngineVolumes;
+import org.skep.runtime.docker.container.ImageProbe;
 import org.skep.runtime.docker.container.LogSizeLimiter;
 import org.skep.runtime.docker.container.OwnerLabels;
 import org.skep.runtime.docker.container.ResolverFiles;
@@ -102,6 +103,7 @@ public final class DockerRuntime implements RuntimeDriver {
     private final ImageDirectory imageDirectory;
     private final Optional<String> publishAddress;
     private final ImagePuller images;
+    private final ImageProbe imageProbe;
     private final ContainerEventMonitor events;
     private final EngineLogDefaults logDefaults;
     private final ExecutorService inspectExecutor = Threads.pool("docker-tasks", INSPECT_THREADS);
@@ -186,6 +188,7 @@ public final class DockerRuntime implements RuntimeDriver {
         engine = new EngineGateway(client, address);
         swarmImages = new SwarmImageTransfer(engine, () -> Optional.ofNullable(registry));
         images = new ImagePuller(engine, PULL_IDLE_TIMEOUT, swarmImages, pulledImages);
+        imageProbe = new ImageProbe(engine);
         events = new ContainerEventMonitor(engine);
         logDefaults = new EngineLogDefaults(engine, events, probeExecutor);
     }
@@ -343,6 +346,7 @@ public final class DockerRuntime implements RuntimeDriver {
                 new LogSizeLimiter(logDefaults),
                 resolverFiles,
                 new SelinuxLabeler(engine, Path.of("/")),
+                imageProbe,
                 inspectExecutor,
                 stopExecutor);
     }

@@ -63,6 +63,7 @@ import org.skep.runtime.docker.container.ContainerEventMonitor;
 import org.skep.runtime.docker.container.ContainerLifecycle;
 import org.skep.runtime.docker.container.ContainerLogReader;
 import org.skep.runtime.docker.container.DockerTaskController;
+import org.skep.runtime.docker.container.ImageProbe;
 import org.skep.runtime.docker.container.LogSizeLimiter;
 import org.skep.runtime.docker.container.OwnerLabels;
 import org.skep.runtime.docker.container.ResolverFiles;
@@ -543,6 +544,50 @@ class StubEngineTest {
         answer(200, "{}");
         answer("/v1.45/containers/json", () -> "[]");
         answer("/v1.45/containers/c1/json", () -> container(state.get(), former));
+        streamEvents(events);
+        answer("/v1.45/containers/c1/start", () -> {
+            events.add(died(former, 0, "2026-01-01T00:01:00Z"));
+            state.set("running\", \"StartedAt\": \"2026-01-01T00:02:00Z");
+            return "";
+        });
+        try (ContainerEventMonitor heard = new ContainerEventMonitor(engine)) {
+            TaskController task = withEvents(description, heard);
+            task.prepare();
+            task.start();
+            events.add(died(former, 0, "2026-01-01T00:01:00Z"));
+            state.set("exited\", \"StartedAt\": \"2026-01-01T00:02:00Z");
+            events.add(died(former, 3, "2026-01-01T00:03:00Z"));
+            assertThat(task.exited().toCompletableFuture().get(60, TimeUnit.SECONDS))
+                    .isEqualTo(new TaskExit(3, ""));
+            task.close();
+        }
+    }
+
+    @Test
+    void ignoresTheRemovalOfTheTasksEarlierContainer() throws Exception {
+        TaskDescription description =
+                TaskBuilder.of(ContainerConfig.of("app:1")).on("n1");
+        BlockingQueue<String> events = new LinkedBlockingQueue<>();
+        answers.countDown();
+        answer(200, container("running", description));
+        answer("/v1.45/containers/json", () -> "[]");
+        streamEvents(events);
+        try (ContainerEventMonitor monitor = new ContainerEventMonitor(engine)) {
+            TaskController task = withEvents(description, monitor);
+            task.prepare();
+            task.start();
+
+            String exit = died(description, 0, "2026-01-01T00:01:00Z");
+            events.add(exit.replace("\"die\"", "\"destroy\"").replace("\"c1\"", "\"c0\""));
+            events.add(exit);
+
+            assertThat(task.exited().toCompletableFuture().get(60, TimeUnit.SECONDS))
+                    .isEqualTo(new TaskExit(0, ""));
+            task.close();
+        }
+    }
+
+    private void streamEvents(BlockingQueue<String> events) {
         server.createContext("/v1.45/events", exchange -> {
             exchange.sendResponseHeaders(200, 0);
             try {
@@ -554,32 +599,21 @@ class StubEngineTest {
                 exchange.close();
             }
         });
-        answer("/v1.45/containers/c1/start", () -> {
-            events.add(died(former, 0, "2026-01-01T00:01:00Z"));
-            state.set("running\", \"StartedAt\": \"2026-01-01T00:02:00Z");
-            return "";
-        });
-        try (ContainerEventMonitor heard = new ContainerEventMonitor(engine)) {
-            TaskController task = new DockerTaskController(
-                    description,
-                    ApiSocket.NONE,
-                    engine,
-                    new ImagePuller(engine, Duration.ofSeconds(1)),
-                    heard,
-                    LOG_LIMITER,
-                    ResolverFiles.UNCHANGED,
-                    new SelinuxLabeler(engine, root),
-                    threads,
-                    threads);
-            task.prepare();
-            task.start();
-            events.add(died(former, 0, "2026-01-01T00:01:00Z"));
-            state.set("exited\", \"StartedAt\": \"2026-01-01T00:02:00Z");
-            events.add(died(former, 3, "2026-01-01T00:03:00Z"));
-            assertThat(task.exited().toCompletableFuture().get(60, TimeUnit.SECONDS))
-                    .isEqualTo(new TaskExit(3, ""));
-            task.close();
-        }
+    }
+
+    private TaskController withEvents(TaskDescription description, ContainerEventMonitor monitor) {
+        return new DockerTaskController(
+                description,
+                ApiSocket.NONE,
+                engine,
+                new ImagePuller(engine, Duration.ofSeconds(1)),
+                monitor,
+                LOG_LIMITER,
+                ResolverFiles.UNCHANGED,
+                new SelinuxLabeler(engine, root),
+                new ImageProbe(engine),
+                threads,
+                threads);
     }
 
     private static String died(TaskDescription task, int code, String time) {
@@ -638,6 +672,7 @@ class StubEngineTest {
                 LOG_LIMITER,
                 resolverFiles,
                 new SelinuxLabeler(engine, root),
+                new ImageProbe(engine),
                 threads,
                 threads);
     }

@@ -3,6 +3,7 @@ package org.skep.runtime.docker.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.exception.DockerException;
+import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.transport.DockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.Map;
 
 /** Sends requests through docker-java's transport, without its models. Errors use the library's exceptions. */
@@ -28,6 +30,20 @@ public record RawRequests(DockerHttpClient transport) {
                 "/" + collection + "/"
                         + URLEncoder.encode(name, StandardCharsets.UTF_8).replace("%2F", "/") + "/json",
                 Map.of());
+    }
+
+    /** Describes a path in a container, without following a symbolic link. Returns a missing node for a missing path. */
+    public JsonNode stat(String method, String container, String path) {
+        String request =
+                "/containers/" + container + "/archive?path=" + URLEncoder.encode(path, StandardCharsets.UTF_8);
+        try (Response response = open(method, request, Map.of(), "")) {
+            String encoded = response.getHeader("X-Docker-Container-Path-Stat");
+            return JSON.readTree(Base64.getDecoder().decode(encoded == null ? "" : encoded));
+        } catch (NotFoundException e) {
+            return JSON.missingNode();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public JsonNode post(String path, JsonNode body) {

@@ -196,7 +196,12 @@ public final class ContainerEventMonitor implements AutoCloseable {
             case "start" -> task.onStartEvent();
             case "kill" -> task.signalled(attributes.getOrDefault("signal", ""));
             case "die" -> task.died(Integer.parseInt(attributes.getOrDefault("exitCode", "-1")), time(event));
-            case "destroy" -> task.onDestroyed();
+            case "destroy" -> {
+                // The event may belong to a container that the task's controller has replaced before the start.
+                if (task.containerId().equals(event.getActor().getId())) {
+                    task.onDestroyed();
+                }
+            }
             case "health_status: healthy" -> task.onHealthy();
             case "health_status: unhealthy" -> task.onUnhealthy();
             default ->

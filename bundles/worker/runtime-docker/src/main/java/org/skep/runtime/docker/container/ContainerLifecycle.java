@@ -68,6 +68,9 @@ public final class ContainerLifecycle {
     /** The container was inspected, so its PID, ports and health are known. */
     private volatile boolean inspected;
 
+    /** The container's volumes, once the container was inspected. */
+    private volatile Optional<ContainerVolumes> volumes = Optional.empty();
+
     /** The start time by the engine's clock, once the container was inspected. */
     private volatile Instant startedAt = Instant.MIN;
 
@@ -110,6 +113,10 @@ public final class ContainerLifecycle {
 
     TaskRuntimeStatus status() {
         return status;
+    }
+
+    Optional<ContainerVolumes> volumes() {
+        return volumes;
     }
 
     String eventTaskId() {
@@ -356,6 +363,7 @@ public final class ContainerLifecycle {
     private void update(ContainerSnapshot container) {
         if (!inspected) {
             startedAt = container.startedAt();
+            volumes = Optional.of(ContainerVolumes.of(container));
             signals.inspected(container);
             inspected = true;
         }

@@ -11,18 +11,23 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
+import org.skep.api.runtime.AnonymousMount;
 import org.skep.api.runtime.Exec;
 import org.skep.api.runtime.ExecOptions;
 import org.skep.api.runtime.ExecSink;
+import org.skep.api.runtime.ImageVolumeOptions;
 import org.skep.api.runtime.LogDriver;
 import org.skep.api.runtime.LogFollower;
 import org.skep.api.runtime.LogOptions;
@@ -77,6 +82,7 @@ public final class DockerTaskController implements TaskController {
     private final LogSizeLimiter logLimiter;
     private final ResolverFiles resolverFiles;
     private final SelinuxLabeler labeler;
+    private final ImageProbe imageProbe;
     private final ContainerLifecycle lifecycle;
     private final ContainerSessions sessions;
     /** Whether the container is reused from an earlier task, and this task has not started it yet. */
@@ -96,6 +102,7 @@ public final class DockerTaskController implements TaskController {
             LogSizeLimiter logLimiter,
             ResolverFiles resolverFiles,
             SelinuxLabeler labeler,
+            ImageProbe imageProbe,
             Executor inspectExecutor,
             Executor stopExecutor) {
         this.task = task;
@@ -107,12 +114,18 @@ public final class DockerTaskController implements TaskController {
         this.logLimiter = logLimiter;
         this.resolverFiles = resolverFiles;
         this.labeler = labeler;
+        this.imageProbe = imageProbe;
         this.lifecycle = new ContainerLifecycle(task, engine, inspectExecutor, stopExecutor, this::stop);
         this.sessions = new ContainerSessions(task.name(), engine, lifecycle);
     }
 
     @Override
     public void prepare() throws InterruptedException {
+        prepare(ImageVolumeOptions.NONE);
+    }
+
+    @Override
+    public void prepare(ImageVolumeOptions imageVolumes) throws InterruptedException {
         if (!lifecycle.containerId().isEmpty()) {
             return;
         }
@@ -126,7 +139,7 @@ public final class DockerTaskController implements TaskController {
         }
         for (int attempt = 1; ; attempt++) {
             try {
-                create();
+                create(new ImageVolumeMounts(task, imageVolumes, engine, imageProbe));
                 return;
             } catch (ConflictException e) {
                 if (adoptExisting()) {
@@ -238,7 +251,7 @@ public final class DockerTaskController implements TaskController {
      * only at creation. Engines before 25.0 accept only one network at creation, so the other networks are connected
      * afterwards.
      */
-    private void create() throws InterruptedException {
+    private void create(ImageVolumeMounts imageMounts) throws InterruptedException {
         boolean allAtOnce = engine.supportsApi(SEVERAL_NETWORKS_API);
         Map<Boolean, List<NetworkConnection>> networksByJoinAtCreation = request.networks().stream()
                 .collect(Collectors.partitioningBy(
@@ -251,13 +264,47 @@ public final class DockerTaskController implements TaskController {
         }
         List<Path> ownFiles = ownFiles();
         labeler.beforeCreation(ownFiles);
-        JsonNode created = engine.call(client -> engine.raw().post(path, body));
-        String id = created.path("Id").asText();
-        checkWarnings(id, created.path("Warnings"));
+        String id = createContainer(path, body, imageMounts);
         connect(id, networksByJoinAtCreation.get(false));
         resolverFiles.beforeStart(task, task.id(), id);
         labeler.afterCreation(id, ownFiles);
         lifecycle.onCreated(id);
+    }
+
+    /** Returns the ID of the container. Only a created container shows the volumes of the image that it really uses. */
+    private String createContainer(String path, JsonNode body, ImageVolumeMounts imageMounts)
+            throws InterruptedException {
+        while (true) {
+            JsonNode withMounts = body.deepCopy();
+            imageMounts.addTo(withMounts.withObjectProperty("HostConfig"));
+            JsonNode created = engine.call(client -> engine.raw().post(path, withMounts));
+            String id = created.path("Id").asText();
+            if (!imageMounts.mayApply()
+                    || !imageMounts.addMissing(ContainerVolumes.of(find(id).orElseThrow(this::containerLost)))) {
+                checkWarnings(id, created.path("Warnings"));
+                return id;
+            }
+            removeContainer(id);
+        }
+    }
+
+    @Override
+    public List<AnonymousMount> anonymousMounts(Set<String> declaredTargets) throws InterruptedException {
+        Optional<ContainerVolumes> container =
+                lifecycle.volumes().or(() -> id().flatMap(this::find).map(ContainerVolumes::of));
+        if (container.isEmpty()) {
+            return List.of();
+        }
+        Set<String> targets = new TreeSet<>(declaredTargets);
+        targets.addAll(container.get().imageTargets());
+        List<AnonymousMount> mounts = new ArrayList<>();
+        for (String target : targets) {
+            mounts.add(new AnonymousMount(
+                    target,
+                    container.get().volumeNames().getOrDefault(target, ""),
+                    imageProbe.hasFiles(task, container.get().imageId(), target)));
+        }
+        return mounts;
     }
 
     /** The mounted files that Skep has created for this task. */

@@ -82,7 +82,7 @@ public record EngineVolumes(EngineGateway engine, Function<Callable<List<String>
         });
     }
 
-    private static Stored stored(JsonNode volume) {
+    static Stored stored(JsonNode volume) {
         boolean local = volume.path("Driver").asText().equals(LOCAL_DRIVER);
         boolean plain = local && !volume.path("Options").has("device");
         // The engine also labels a plug-in's volume that existed before, so the label proves nothing there.

@@ -1,25 +1,17 @@
 package org.skep.runtime.docker.container;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.TopContainerResponse;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
-import com.github.dockerjava.api.exception.NotFoundException;
-import com.github.dockerjava.transport.DockerHttpClient.Response;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -43,7 +35,6 @@ public final class TaskContainers implements NodeContainers {
     private static final long DIRECTORY_MODE_BIT = 1L << 31;
 
     private static final String PAUSED = "paused";
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final EngineGateway engine;
 
@@ -176,18 +167,7 @@ public final class TaskContainers implements NodeContainers {
     }
 
     private boolean isDirectory(String container, String path) throws InterruptedException {
-        String request =
-                "/containers/" + container + "/archive?path=" + URLEncoder.encode(path, StandardCharsets.UTF_8);
-        JsonNode stat = call(client -> {
-            try (Response response = engine.raw().open("HEAD", request, Map.of(), "")) {
-                String encoded = response.getHeader("X-Docker-Container-Path-Stat");
-                return JSON.readTree(Base64.getDecoder().decode(encoded == null ? "" : encoded));
-            } catch (NotFoundException e) {
-                return JSON.missingNode();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+        JsonNode stat = call(client -> engine.raw().stat("HEAD", container, path));
         // Follow symbolic links, such as /bin to /usr/bin.
         String link = stat.path("linkTarget").asText();
         return link.isEmpty() ? (stat.path("mode").asLong() & DIRECTORY_MODE_BIT) != 0 : isDirectory(container, link);

@@ -1,0 +1,21 @@
+package org.skep.api.runtime;
+
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * How a runtime provides the volumes that a task's image declares with {@code VOLUME}. A volume to which neither option
+ * applies is new. All targets are normalized absolute paths.
+ *
+ * @param inherited the names of the replica's existing volumes, by target
+ * @param sourceTargets the targets of the task's mounts that also store the image's empty volumes below those targets
+ */
+public record ImageVolumeOptions(Map<String, String> inherited, Set<String> sourceTargets) {
+
+    public static final ImageVolumeOptions NONE = new ImageVolumeOptions(Map.of(), Set.of());
+
+    public ImageVolumeOptions {
+        inherited = Map.copyOf(inherited);
+        sourceTargets = Set.copyOf(sourceTargets);
+    }
+}

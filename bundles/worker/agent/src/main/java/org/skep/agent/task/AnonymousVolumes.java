@@ -1,0 +1,141 @@
+package org.skep.agent.task;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.skep.api.runtime.AnonymousMount;
+import org.skep.api.runtime.ContainerLabels;
+import org.skep.api.runtime.ImageVolumeOptions;
+import org.skep.protocol.AnonymousVolume;
+import org.skep.protocol.Driver;
+import org.skep.protocol.Mount;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskStatus;
+import org.skep.protocol.placement.BindMounts;
+import org.skep.protocol.worker.ReplicaVolume;
+import org.skep.protocol.worker.WorkerTask;
+
+/** The anonymous volumes of one task: its volume mounts without a name, and its image's volumes. */
+record AnonymousVolumes(WorkerTask record) {
+
+    private static final Driver LOCAL = Driver.newBuilder().setName("local").build();
+
+    /** Returns the volumes by target. A mount without a recorded volume has a volume that is named after the task. */
+    Map<String, ReplicaVolume> all() {
+        Map<String, ReplicaVolume> all = new TreeMap<>(record.getAnonymousVolumesMap());
+        declared().forEach((target, mount) -> all.computeIfAbsent(target, unused -> newVolume(mount)));
+        return all;
+    }
+
+    /** Returns the name of the volume of any volume mount. */
+    String name(Mount mount) {
+        return mount.getSource().isEmpty() ? all().get(target(mount)).getName() : mount.getSource();
+    }
+
+    /** Returns the anonymous mounts of the task's specification, by target. */
+    Map<String, Mount> declared() {
+        return mounts().stream()
+                .filter(mount -> mount.getType() == Mount.Type.VOLUME
+                        && mount.getSource().isEmpty())
+                .collect(Collectors.toMap(AnonymousVolumes::target, mount -> mount, (first, second) -> first));
+    }
+
+    /** Returns the volumes that this task can get from its predecessor. */
+    Map<String, ReplicaVolume> inheritable(WorkerTask predecessor) {
+        if (generation(record.getTask()) > generation(predecessor.getTask())) {
+            return Map.of();
+        }
+        Map<String, Mount> declared = declared();
+        // A reused container keeps all its mounts.
+        boolean resumes = !record.getTask().getResumes().isEmpty();
+        Map<String, ReplicaVolume> volumes = new AnonymousVolumes(predecessor).all();
+        volumes.entrySet().removeIf(entry -> {
+            Driver driver = driver(declared.getOrDefault(entry.getKey(), Mount.getDefaultInstance()));
+            return !driver.equals(entry.getValue().getDriver())
+                    || entry.getValue().getRenewed() && !resumes;
+        });
+        return volumes;
+    }
+
+    ImageVolumeOptions imageVolumeOptions() {
+        return new ImageVolumeOptions(
+                record.getAnonymousVolumesMap().entrySet().stream()
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey, entry -> entry.getValue().getName())),
+                mounts().stream()
+                        .filter(AnonymousVolumes::isSource)
+                        .map(AnonymousVolumes::target)
+                        .collect(Collectors.toSet()));
+    }
+
+    /** Returns the volumes that the task really has, according to the runtime's report. */
+    Map<String, ReplicaVolume> mounted(List<AnonymousMount> report) {
+        Map<String, Mount> declared = declared();
+        Map<String, ReplicaVolume> volumes = all();
+        volumes.keySet().retainAll(declared.keySet());
+        // Docker Compose never renews a volume on its own.
+        boolean inProject = record.getTask().getSpec().getContainer().containsLabels(ContainerLabels.PROJECT);
+        for (AnonymousMount reported : report) {
+            Mount mount = declared.getOrDefault(reported.target(), Mount.getDefaultInstance());
+            String name = reported.volumeName().isEmpty()
+                    ? volumes.get(reported.target()).getName()
+                    : reported.volumeName();
+            volumes.put(
+                    reported.target(),
+                    ReplicaVolume.newBuilder()
+                            .setName(name)
+                            .setDriver(driver(mount))
+                            .setRenewed(reported.filledByImage()
+                                    && !mount.getVolumeOptions().getNocopy()
+                                    && !inProject)
+                            .build());
+        }
+        return volumes;
+    }
+
+    /** Returns the status with the recorded volumes. */
+    TaskStatus addTo(TaskStatus status) {
+        TaskStatus.Builder builder = status.toBuilder().clearAnonymousVolumes();
+        new TreeMap<>(record.getAnonymousVolumesMap())
+                .forEach((target, volume) -> builder.addAnonymousVolumes(
+                        AnonymousVolume.newBuilder().setTarget(target).setRenewed(volume.getRenewed())));
+        return builder.build();
+    }
+
+    private List<Mount> mounts() {
+        return record.getTask().getSpec().getContainer().getMountsList();
+    }
+
+    private static boolean isSource(Mount mount) {
+        return !mount.getReadonly()
+                && (mount.getType() == Mount.Type.VOLUME && !mount.getSource().isEmpty()
+                        || mount.getType() == Mount.Type.BIND && !BindMounts.isSystemPath(mount.getSource()));
+    }
+
+    private static long generation(Task task) {
+        return ContainerLabels.volumeGeneration(task.getSpec().getContainer().getLabelsMap());
+    }
+
+    private static String target(Mount mount) {
+        return Path.of("/", mount.getTarget()).normalize().toString();
+    }
+
+    private static Driver driver(Mount mount) {
+        return LOCAL.toBuilder()
+                .mergeFrom(mount.getVolumeOptions().getDriverConfig())
+                .build();
+    }
+
+    /** The name is unique per task and target, and stable across daemon restarts. */
+    private ReplicaVolume newVolume(Mount mount) {
+        byte[] key = (record.getTask().getId() + mount.getTarget()).getBytes(StandardCharsets.UTF_8);
+        return ReplicaVolume.newBuilder()
+                .setName(UUID.nameUUIDFromBytes(key).toString().replace("-", ""))
+                .setDriver(driver(mount))
+                .build();
+    }
+}

@@ -1,0 +1,114 @@
+package org.skep.runtime.docker.container;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.skep.api.runtime.ImageVolumeOptions;
+import org.skep.api.runtime.TaskDescription;
+import org.skep.api.runtime.TaskMount;
+import org.skep.runtime.docker.client.EngineGateway;
+
+/**
+ * The mounts that replace the new volumes which the engine creates for an image's {@code VOLUME}: the replica's existing
+ * volumes, and directories of the task's sources. The engine cannot omit such a volume, or change the mounts of a
+ * container, so the container is created again with these mounts.
+ */
+final class ImageVolumeMounts {
+
+    private final TaskDescription task;
+    private final ImageVolumeOptions options;
+    private final EngineGateway engine;
+    private final ImageProbe probe;
+
+    // By target.
+    private final Map<String, TaskMount> sources = new HashMap<>();
+    private final Map<String, TaskMount> nested = new TreeMap<>();
+    private final Map<String, String> inherited = new TreeMap<>();
+
+    ImageVolumeMounts(TaskDescription task, ImageVolumeOptions options, EngineGateway engine, ImageProbe probe) {
+        this.task = task;
+        this.options = options;
+        this.engine = engine;
+        this.probe = probe;
+        task.container().mounts().forEach(mount -> sources.put(ContainerVolumes.normalize(mount.target()), mount));
+        sources.keySet().retainAll(options.sourceTargets());
+    }
+
+    /** Whether a container can lack a mount. Otherwise the container need not be inspected. */
+    boolean mayApply() {
+        return !options.equals(ImageVolumeOptions.NONE);
+    }
+
+    /**
+     * Adds the mounts that a container lacks.
+     *
+     * @return whether a mount was added
+     */
+    boolean addMissing(ContainerVolumes container) throws InterruptedException {
+        int before = nested.size() + inherited.size();
+        for (String target : container.imageTargets()) {
+            if (options.inherited().containsKey(target)) {
+                inherited.put(target, options.inherited().get(target));
+            } else {
+                inSource(container, Path.of(target)).ifPresent(mount -> nested.put(target, mount));
+            }
+        }
+        sources.putAll(nested);
+        return nested.size() + inherited.size() > before;
+    }
+
+    void addTo(ObjectNode hostConfig) {
+        nested.values().forEach(mount -> new MountMapper(mount).addTo(hostConfig));
+        inherited.forEach((target, name) -> hostConfig
+                .withArrayProperty("Mounts")
+                .addObject()
+                .put("Type", "volume")
+                .put("Source", name)
+                .put("Target", target));
+    }
+
+    /** While the returned directory is empty, the engine gives it the owner and the mode that it has in the image. */
+    private Optional<TaskMount> inSource(ContainerVolumes container, Path target) throws InterruptedException {
+        Path parent = target.getParent();
+        while (parent != null && !container.targets().contains(parent.toString())) {
+            parent = parent.getParent();
+        }
+        TaskMount source = parent == null ? null : sources.get(parent.toString());
+        if (source == null
+                || probe.hasFiles(task, container.imageId(), target.toString())
+                || !probe.createMountPoint(task, container.imageId(), source, target)) {
+            return Optional.empty();
+        }
+        Path path = Path.of(source.source()).resolve(parent.relativize(target));
+        if (source.volume().isEmpty()) {
+            return Optional.of(bind(path, target));
+        }
+        if (engine.supportsApi(EngineVolumes.SUBPATH_API)) {
+            return Optional.of(TaskMount.of(
+                    source.volume().get(),
+                    path.toString(),
+                    target.toString(),
+                    /* readOnly= */ false,
+                    /* populate= */ true));
+        }
+        JsonNode volume = engine.call(
+                client -> engine.raw().get("/volumes/" + source.volume().get().name(), Map.of()));
+        return EngineVolumes.stored(volume).directory().map(directory -> bind(directory.resolve(path), target));
+    }
+
+    private static TaskMount bind(Path directory, Path target) {
+        return new TaskMount(
+                TaskMount.Type.BIND,
+                directory.toString(),
+                target.toString(),
+                /* readOnly= */ false,
+                TaskMount.Propagation.RPRIVATE,
+                0,
+                0,
+                /* populate= */ true);
+    }
+}
