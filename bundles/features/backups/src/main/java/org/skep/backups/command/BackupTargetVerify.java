@@ -8,7 +8,6 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
-import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.Swarm;
 import org.skep.backups.state.BackupJob;
 import org.skep.control.access.Needs;
@@ -44,18 +43,16 @@ public final class BackupTargetVerify implements ShellCommand {
 
     private final Swarm swarm;
     private final ManagerStore store;
-    private final NodeQueries queries;
 
     @Activate
-    public BackupTargetVerify(@Reference Swarm swarm, @Reference ManagerStore store, @Reference NodeQueries queries) {
-        this.queries = queries;
+    public BackupTargetVerify(@Reference Swarm swarm, @Reference ManagerStore store) {
         this.swarm = swarm;
         this.store = store;
     }
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        return new JobRequest(swarm, store, queries, new BackupJob(BackupJob.Kind.VERIFY, target), options)
+        return new JobRequest(swarm, store, new BackupJob(BackupJob.Kind.VERIFY, target), options)
                 .run(new RetentionOptions(), session);
     }
 }

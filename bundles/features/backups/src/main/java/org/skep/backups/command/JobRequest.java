@@ -8,7 +8,6 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
-import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.RestoreOptOut;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
@@ -22,7 +21,7 @@ import org.skep.shell.commands.feature.ScheduleOptions;
 import org.skep.shell.commands.progress.WaitLoop;
 
 /** Queues a run of a job and waits for its result. The earlier flags can also change the schedule. */
-record JobRequest(Swarm swarm, ManagerStore store, NodeQueries queries, BackupJob job, ScheduleOptions options) {
+record JobRequest(Swarm swarm, ManagerStore store, BackupJob job, ScheduleOptions options) {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
@@ -78,9 +77,8 @@ record JobRequest(Swarm swarm, ManagerStore store, NodeQueries queries, BackupJo
                         "run \"backup status\""));
         result.warnings().forEach(warning -> progress.show("WARNING! ", warning));
         if (job.kind() == BackupJob.Kind.BACKUP) {
-            Stream.concat(
-                            new DataInventory(store.localView()).uncovered().stream(),
-                            new DataInventory(store.localView()).imageVolumes(queries).stream())
+            new DataInventory(store.localView())
+                    .uncovered()
                     .forEach(data -> progress.show("Not covered: ", data.name() + " (" + data.reason() + ")"));
         }
         if (result.failed()) {

@@ -10,7 +10,6 @@ import org.skep.api.command.Column;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
-import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.backups.coverage.BackupInspector;
@@ -38,7 +37,6 @@ public final class SwarmBackupToTarget implements TargetBackups {
     private final Swarm swarm;
     private final ManagerStore store;
     private final NodeDisk disk;
-    private final NodeQueries queries;
     private final BackupInspector inspector;
 
     @Activate
@@ -46,12 +44,10 @@ public final class SwarmBackupToTarget implements TargetBackups {
             @Reference Swarm swarm,
             @Reference ManagerStore store,
             @Reference NodeDisk disk,
-            @Reference NodeQueries queries,
             @Reference BackupInspector inspector) {
         this.swarm = swarm;
         this.store = store;
         this.disk = disk;
-        this.queries = queries;
         this.inspector = inspector;
     }
 
@@ -72,7 +68,7 @@ public final class SwarmBackupToTarget implements TargetBackups {
             return list(options.target(), options.listOptions());
         }
         BackupJob job = new BackupJob(BackupJob.Kind.BACKUP, targetName(options.target(), swarm.view()));
-        return new JobRequest(swarm, store, queries, job, options.schedule()).run(options.retention(), session);
+        return new JobRequest(swarm, store, job, options.schedule()).run(options.retention(), session);
     }
 
     LossReport report() throws InterruptedException {

@@ -13,7 +13,6 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
-import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.SwarmView;
 import org.skep.backups.node.NodeDisk;
 import org.skep.backups.repository.BackupContent;
@@ -36,23 +35,21 @@ import org.skep.protocol.volume.VolumeSnapshotList;
 import org.skep.protocol.volume.VolumeSnapshotRequest;
 import org.skep.store.View;
 
-/** Looks up the recorded backups in their repositories, and the data of tasks in their containers. */
+/** Looks up the recorded backups in their repositories. */
 @Component(service = BackupInspector.class)
 public final class BackupInspector {
 
     private final Function<StoredBackupTarget, Target> targets;
     private final Control control;
-    private final NodeQueries queries;
 
     @Activate
-    public BackupInspector(@Reference NodeDisk disk, @Reference Control control, @Reference NodeQueries queries) {
-        this(disk::target, control.withDefault(Principal.DAEMON), queries);
+    public BackupInspector(@Reference NodeDisk disk, @Reference Control control) {
+        this(disk::target, control.withDefault(Principal.DAEMON));
     }
 
-    public BackupInspector(Function<StoredBackupTarget, Target> targets, Control control, NodeQueries queries) {
+    public BackupInspector(Function<StoredBackupTarget, Target> targets, Control control) {
         this.targets = targets;
         this.control = control;
-        this.queries = queries;
     }
 
     public Findings inspect(View state, SwarmView plugin) throws InterruptedException {
@@ -65,7 +62,7 @@ public final class BackupInspector {
         for (Volume volume : inventory.included()) {
             inspection.checkOwnBackup(volume);
         }
-        return new Findings(inspection.problems, inspection.fallback, inspection.held, inventory.imageVolumes(queries));
+        return new Findings(inspection.problems, inspection.fallback, inspection.held);
     }
 
     private interface Listing {

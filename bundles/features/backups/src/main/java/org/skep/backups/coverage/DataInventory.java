@@ -2,7 +2,6 @@ package org.skep.backups.coverage;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,8 +12,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.runtime.SwarmImageName;
-import org.skep.api.swarm.NodeQueries;
-import org.skep.backups.node.AnonymousMounts;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
@@ -116,12 +113,20 @@ public record DataInventory(View view) {
                             .add(Names.of(service)));
         }
         for (Task task : view.tasks().all()) {
-            unlistedVolumes(task).forEach(name -> servicesByData
-                    .computeIfAbsent("unlisted volume " + name, key -> new TreeSet<>())
-                    .add(task.getServiceAnnotations().getName()));
+            Stream.concat(unlistedVolumes(task).map(name -> "unlisted volume " + name), anonymousVolumes(task))
+                    .forEach(data -> servicesByData
+                            .computeIfAbsent(data, key -> new TreeSet<>())
+                            .add(task.getServiceAnnotations().getName()));
         }
         uncovered.addAll(usedBy(servicesByData));
         return uncovered;
+    }
+
+    /** Only the task's status has the volumes that the image declares. */
+    private static Stream<String> anonymousVolumes(Task task) {
+        return task.getStatus().getAnonymousVolumesList().stream()
+                .filter(volume -> VolumeUse.isLive(task) && VolumeUse.isActive(task))
+                .map(volume -> "anonymous volume " + volume.getTarget());
     }
 
     /** A running task's volume has no object if the store is full, or has the name in another case. */
@@ -136,36 +141,6 @@ public record DataInventory(View view) {
                         .named(name)
                         .map(other -> name + " (differs from volume " + Names.of(other) + " only in case)")
                         .orElse(name));
-    }
-
-    /** Returns the anonymous volumes that only the containers show, and the nodes that did not report them. */
-    public List<Uncovered> imageVolumes(NodeQueries queries) throws InterruptedException {
-        Map<String, AnonymousMounts.Request> requests = new HashMap<>();
-        view.tasks().all().stream()
-                .filter(task -> VolumeUse.isLive(task) && VolumeUse.isActive(task))
-                .forEach(task -> requests.put(task.getNodeId(), new AnonymousMounts.Request()));
-        NodeQueries.Responses<AnonymousMounts.Report> responses = queries.send(AnonymousMounts.QUERY, requests);
-        Map<String, List<String>> paths = new HashMap<>();
-        responses.values().values().forEach(report -> paths.putAll(report.pathsByTaskId()));
-        Map<String, Set<String>> servicesByData = new TreeMap<>();
-        for (Task task : view.tasks().all()) {
-            for (String path : paths.getOrDefault(task.getId(), List.of())) {
-                if (task.getSpec().getContainer().getMountsList().stream()
-                        .noneMatch(mount ->
-                                mount.getTarget().replaceFirst("/+$", "").equals(path))) {
-                    servicesByData
-                            .computeIfAbsent(
-                                    "anonymous volume " + path.replaceAll("\\p{Cntrl}", "?"), key -> new TreeSet<>())
-                            .add(task.getServiceAnnotations().getName());
-                }
-            }
-        }
-        return Stream.concat(
-                        usedBy(servicesByData).stream(),
-                        responses.errors().values().stream()
-                                .sorted()
-                                .map(error -> new Uncovered("anonymous volumes, if any", error)))
-                .toList();
     }
 
     private static List<Uncovered> usedBy(Map<String, Set<String>> servicesByData) {
@@ -183,7 +158,7 @@ public record DataInventory(View view) {
             if (mount.getType() == Mount.Type.BIND && hasData(mount)) {
                 data.add("bind mount " + mount.getSource());
             } else if (mount.getType() == Mount.Type.VOLUME && !VolumeUse.isNamed(mount)) {
-                data.add("anonymous volume " + mount.getTarget());
+                data.add("anonymous volume " + mount.getTarget().replaceFirst("/+$", ""));
             } else if (isUnrecordedExternal(mount)) {
                 data.add("external volume " + mount.getSource());
             }

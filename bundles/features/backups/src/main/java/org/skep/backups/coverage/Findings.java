@@ -9,17 +9,13 @@ import org.skep.backups.state.SavedState;
 import org.skep.backups.state.SavedVolume;
 
 /**
- * How the repositories and the containers differ from the swarm's records.
+ * How the repositories differ from the swarm's records.
  *
  * @param problems by the ID of a snapshot, or by the {@link #key} of a state
  * @param fallback the newest backup that the target has, if the recorded backup is missing
  * @param heldBackups the short IDs of the backups that no retention deletes
  */
-public record Findings(
-        Map<String, Problem> problems,
-        Optional<Contents> fallback,
-        List<String> heldBackups,
-        List<DataInventory.Uncovered> imageVolumes) {
+public record Findings(Map<String, Problem> problems, Optional<Contents> fallback, List<String> heldBackups) {
 
     static final ResourceType<Findings> TYPE = ResourceType.of("findings", Findings.class);
     static final String NAME = "swarm";
@@ -30,7 +26,7 @@ public record Findings(
     public record Contents(SavedState state, List<SavedVolume> volumes) {}
 
     static Findings stored(SwarmView view) {
-        return view.get(TYPE, NAME).orElse(new Findings(Map.of(), Optional.empty(), List.of(), List.of()));
+        return view.get(TYPE, NAME).orElse(new Findings(Map.of(), Optional.empty(), List.of()));
     }
 
     static String key(SavedState state) {

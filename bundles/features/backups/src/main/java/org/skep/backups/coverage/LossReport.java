@@ -52,7 +52,8 @@ public record LossReport(View state, SwarmView plugin, Findings findings) {
         List<Line> lines = new ArrayList<>();
         lines.add(stateLine(backup.map(Findings.Contents::state), problem));
         inventory.included().forEach(volume -> lines.add(volumeLine(volume, backup)));
-        Stream.concat(inventory.uncovered().stream(), findings.imageVolumes().stream())
+        inventory
+                .uncovered()
                 .forEach(data -> lines.add(new Line(data.name(), Cell.State.IDLE, "Not covered", data.reason())));
         return lines;
     }

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.skep.backups.SampleSwarm;
 import org.skep.backups.coverage.DataInventory.Uncovered;
 import org.skep.protocol.Annotations;
+import org.skep.protocol.AnonymousVolume;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Mount;
 import org.skep.protocol.TaskSpec;
@@ -59,6 +60,26 @@ class DataInventoryTest {
         assertThat(new DataInventory(swarm.backup().objects()).uncovered())
                 .extracting(Uncovered::name)
                 .containsExactly("bind mount /etc/proxy", "external volume nfs-{{.Task.Slot}}");
+    }
+
+    @Test
+    void listsEachAnonymousVolumeOfARunningTaskOnce() {
+        TaskSpec.Builder spec = swarm.service("db");
+        spec.getContainerBuilder().addMountsBuilder().setType(Mount.Type.VOLUME).setTarget("/cache/");
+        swarm.add()
+                .getTaskBuilder()
+                .setId("task")
+                .setServiceAnnotations(Annotations.newBuilder().setName("db"))
+                .setDesiredState(TaskState.RUNNING)
+                .getStatusBuilder()
+                .setState(TaskState.RUNNING)
+                .addAnonymousVolumes(AnonymousVolume.newBuilder().setTarget("/cache"))
+                .addAnonymousVolumes(AnonymousVolume.newBuilder().setTarget("/declared"));
+
+        assertThat(new DataInventory(swarm.backup().objects()).uncovered())
+                .containsExactly(
+                        new Uncovered("anonymous volume /cache", "used by service db"),
+                        new Uncovered("anonymous volume /declared", "used by service db"));
     }
 
     @Test

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,7 +29,6 @@ import org.skep.protocol.Mount;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.protocol.volume.VolumeSnapshot;
-import org.skep.testkit.FakeNodeQueries;
 import org.skep.volumes.backup.BackupTargetOperations;
 
 class LossReportTest {
@@ -186,11 +184,7 @@ class LossReportTest {
         };
         backUp();
         swarm.start(new InspectionController(
-                swarm.manager,
-                new BackupInspector(
-                        stored -> empty,
-                        new StubControl(new FakeLeader()),
-                        new FakeNodeQueries(node -> Optional.empty()))));
+                swarm.manager, new BackupInspector(stored -> empty, new StubControl(new FakeLeader()))));
         swarm.settle();
 
         assertThat(List.of(line(STATE).loss(), line(VOLUME).loss())).containsOnly("Everything");

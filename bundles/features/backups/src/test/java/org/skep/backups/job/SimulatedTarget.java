@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.skep.api.swarm.SwarmView;
 import org.skep.backups.SimulatedAgents;
@@ -31,7 +30,6 @@ import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.protocol.volume.VolumeSnapshotList;
 import org.skep.store.backup.Backup;
-import org.skep.testkit.FakeNodeQueries;
 
 /** A backup target in memory, to which the real {@link BackupWriter} saves a {@link SimulatedSwarm}. */
 public final class SimulatedTarget extends Target {
@@ -81,8 +79,7 @@ public final class SimulatedTarget extends Target {
     /** Returns the lines of {@code backup status}. */
     public List<LossReport.Line> status() throws InterruptedException {
         SwarmView view = swarm.plugin.localView();
-        BackupInspector inspector =
-                new BackupInspector(stored -> this, control(), new FakeNodeQueries(node -> Optional.empty()));
+        BackupInspector inspector = new BackupInspector(stored -> this, control());
         return new LossReport(swarm.view(), view, inspector.inspect(swarm.view(), view)).lines();
     }
 
