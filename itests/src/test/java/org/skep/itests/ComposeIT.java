@@ -145,6 +145,102 @@ class ComposeIT {
         awaitResponse("web v2");
     }
 
+    /** The expected results are those of Docker Compose. */
+    @Test
+    void anonymousVolumesBelongToAContainer() throws IOException {
+        writeFile("Dockerfile", "FROM web:v1\nVOLUME /data /etc\n");
+        String file = "services: {web: {build: ., volumes: [/cache], environment: {A: %s}}}";
+        writeFile("compose.yaml", file.formatted("one"));
+        compose("up", "-d").expectSuccess();
+        mark("1", "a");
+
+        compose("run", "--rm", "-T", "web", "sh", "-c", "rm -f /data/* /etc/*.mark /cache/*")
+                .expectSuccess();
+        compose("up", "-d", "--scale", "web=2").expectSuccess();
+        mark("2", "b");
+        writeFile("compose.yaml", file.formatted("two"));
+        compose("up", "-d", "--scale", "web=2").expectSuccess();
+        assertThat(marks("2")).containsExactly("/cache/b.mark", "/data/b.mark", "/etc/b.mark");
+        compose("up", "-d").expectSuccess();
+        String container = await().atMost(TIMEOUT)
+                .until(() -> container("web"), ids -> ids.lines().count() == 1);
+        compose("restart").expectSuccess();
+        assertThat(container("web")).isEqualTo(container);
+        assertThat(marks("1")).containsExactly("/cache/a.mark", "/data/a.mark", "/etc/a.mark");
+
+        List<String> volumes = volumesOf(container);
+        compose("up", "-d", "-V").expectSuccess();
+        assertThat(marks("1")).isEmpty();
+        mark("1", "c");
+        compose("down").expectSuccess();
+        awaitDeleted(volumes);
+        compose("up", "-d").expectSuccess();
+        assertThat(marks("1")).isEmpty();
+    }
+
+    @Test
+    void aServiceKeepsItsVolumesButNotTheFilesOfItsImage() throws IOException {
+        writeFile("Dockerfile", "FROM web:v1\nVOLUME /data /etc /cache/nested\n");
+        writeFile(
+                "compose.yaml",
+                "services: {web: {build: ., image: skeptest-web, volumes: [\"cache:/cache\"]}}\nvolumes: {cache: }");
+        compose("build").expectSuccess();
+        node.skep("swarm", "update", "--task-history-limit", "0").expectSuccess();
+        node.skep("stack", "deploy", "-c", project.resolve("compose.yaml").toString(), "skeptest")
+                .expectSuccess();
+        node.skep("task", "exec", "skeptest_web.1", "touch", "/data/a.mark", "/etc/a.mark", "/cache/nested/a.mark")
+                .expectSuccess();
+
+        node.skep("service", "update", "--force", "--update-monitor", "1ms", "skeptest_web")
+                .expectSuccess();
+
+        await().atMost(TIMEOUT)
+                .until(() -> node.skep("service", "ps", "-q", "skeptest_web")
+                                .expectSuccess()
+                                .lines()
+                                .count()
+                        == 1);
+        assertThat(marks("1")).containsExactly("/cache/nested/a.mark", "/data/a.mark");
+        List<String> volumes = volumesOf(container("web"));
+        assertThat(volumes).filteredOn("skeptest_cache"::equals).hasSize(2);
+        compose("down", "-v").expectSuccess();
+        awaitDeleted(volumes);
+    }
+
+    private void mark(String index, String name) {
+        compose(
+                        "exec",
+                        "--index",
+                        index,
+                        "web",
+                        "sh",
+                        "-c",
+                        "for d in data etc cache; do touch /$d/" + name + ".mark; done")
+                .expectSuccess();
+    }
+
+    private List<String> marks(String index) {
+        return compose("exec", "--index", index, "web", "find", "/cache", "/data", "/etc", "-name", "*.mark")
+                .expectSuccess()
+                .lines()
+                .toList();
+    }
+
+    private static List<String> volumesOf(String container) {
+        String format = "{{range .Mounts}}{{.Name}} {{end}}";
+        return List.of(ProcessRunner.run(List.of("docker", "inspect", "-f", format, container))
+                .expectSuccess()
+                .strip()
+                .split(" +"));
+    }
+
+    private static void awaitDeleted(List<String> volumes) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(ProcessRunner.run(List.of("docker", "volume", "ls", "-q"))
+                                .expectSuccess())
+                        .doesNotContain(volumes));
+    }
+
     private void accessesProjectContainers() throws IOException {
         compose("cp", project.resolve("Dockerfile").toString(), "box:/etc/copied")
                 .expectSuccess();

@@ -53,8 +53,8 @@ public record OneOffRunner(
         Project prepared = deployer.prepare(project, Optional.empty());
         Map<String, Service> dependencies = new LinkedHashMap<>(prepared.services());
         ServiceSpec spec = oneOff.toServiceSpec(dependencies.remove(service).spec(), prepared, session);
-        List<StackChange> changes = deployer.deploy(
-                project.name(), requiredStack(spec, prepared.withServices(dependencies)), /* prune= */ false);
+        Project required = deployer.retainVolumes(prepared.withServices(dependencies), /* renewed= */ Set.of());
+        List<StackChange> changes = deployer.deploy(project.name(), requiredStack(spec, required), /* prune= */ false);
         boolean quiet = false;
         new StackConvergence(control, clock, session, ProjectDeployer.UNTIL_RUNNING)
                 .await(project.name(), deployer.start(changes, /* forceRecreate= */ false), quiet);

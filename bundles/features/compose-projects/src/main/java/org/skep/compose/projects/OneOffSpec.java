@@ -108,10 +108,14 @@ public record OneOffSpec(
     /** Adds a mount, and removes any other mount with the same target. */
     private static void putMount(ContainerSpec.Builder container, Mount mount) {
         List<Mount> others = container.getMountsList().stream()
-                .filter(other -> !AnonymousVolumes.stripTrailingSlashes(other.getTarget())
-                        .equals(AnonymousVolumes.stripTrailingSlashes(mount.getTarget())))
+                .filter(other ->
+                        !stripTrailingSlashes(other.getTarget()).equals(stripTrailingSlashes(mount.getTarget())))
                 .toList();
         container.clearMounts().addAllMounts(others).addMounts(mount);
+    }
+
+    static String stripTrailingSlashes(String path) {
+        return path.replaceFirst("/+$", "");
     }
 
     private static Mount parseMount(String text, Project project, Session session) {

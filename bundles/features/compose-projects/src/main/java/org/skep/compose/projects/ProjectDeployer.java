@@ -58,7 +58,7 @@ public record ProjectDeployer(
         SingleNodeBinding node = localNode();
         ProjectImages images = new ProjectImages(ProjectEngine.of(imageEngines, control, session), features);
         images.ensurePresent(selected.services(), loaded.services(), policy);
-        return node.bind(images.applyImageMetadata(selected));
+        return node.bind(images.withImageIds(selected));
     }
 
     /** As {@link #prepare}, but does not pull or build images. */
@@ -66,7 +66,13 @@ public record ProjectDeployer(
         checkExternalVolumes(selected);
         return localNode()
                 .bind(new ProjectImages(ProjectEngine.of(imageEngines, control, session), features)
-                        .applyImageMetadata(selected));
+                        .withImageIds(selected));
+    }
+
+    /** @param renewed the services whose containers get new anonymous volumes */
+    Project retainVolumes(Project prepared, Set<String> renewed) throws InterruptedException {
+        return new VolumeRetention(control, ProjectEngine.of(imageEngines, control, session))
+                .applyTo(prepared, renewed);
     }
 
     /**

@@ -11,11 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.NodeImages;
-import org.skep.compose.Declared;
 import org.skep.compose.Project;
 import org.skep.compose.Service;
 import org.skep.protocol.ServiceSpec;
-import org.skep.protocol.VolumeSpec;
 import org.skep.shell.commands.feature.BuildOverrides;
 import org.skep.shell.commands.feature.ImageBuilder;
 import org.skep.shell.commands.stack.ProjectEngine;
@@ -148,31 +146,18 @@ public record ProjectImages(ProjectEngine engine, Features features) {
         return service.imageNamed() && policy != PullPolicy.NEVER && policy != PullPolicy.BUILD;
     }
 
-    /** Adds the image ID and the image's volumes to each service whose image is on this node. */
-    Project applyImageMetadata(Project project) throws InterruptedException {
+    /** Adds the image ID to each service whose image is on this node. */
+    Project withImageIds(Project project) throws InterruptedException {
         Map<String, Service> services = new LinkedHashMap<>();
-        Map<String, Declared<VolumeSpec>> volumes = new LinkedHashMap<>(project.volumes());
         for (Map.Entry<String, Service> entry : project.services().entrySet()) {
             Service service = entry.getValue();
             Optional<NodeImages.Present> image = engine.images().find(image(service));
             ServiceSpec.Builder spec = service.spec().toBuilder();
             image.ifPresent(
                     present -> spec.getTaskBuilder().getContainerBuilder().putLabels(IMAGE_ID_LABEL, present.id()));
-            new AnonymousVolumes(project.name(), spec)
-                    .name(image.map(NodeImages.Present::volumes).orElse(Set.of()))
-                    .forEach(volume -> volumes.put(volume.getAnnotations().getName(), new Declared<>(volume, false)));
             services.put(entry.getKey(), service.withSpec(spec.build()));
         }
-        return new Project(
-                project.name(),
-                services,
-                project.inactive(),
-                project.networks(),
-                volumes,
-                project.secrets(),
-                project.configs(),
-                project.rollbackOnFailure(),
-                project.problems());
+        return project.withServices(services);
     }
 
     private void pull(String serviceName, Service service) throws InterruptedException {

@@ -20,11 +20,15 @@ import org.skep.shell.commands.stack.StackSpecs;
 /** Deploys and starts a project on this node, for {@code compose up}. */
 public record ProjectLauncher(ProjectDeployer deployer, Options options) {
 
-    /** @param pullPolicy overrides the {@code pull_policy} of the services */
+    /**
+     * @param pullPolicy overrides the {@code pull_policy} of the services
+     * @param renewed the services whose containers are recreated with new anonymous volumes
+     */
     public record Options(
             Optional<ProjectImages.PullPolicy> pullPolicy,
             boolean noBuild,
             boolean forceRecreate,
+            Set<String> renewed,
             boolean removeOrphans) {}
 
     /** Returns the changes that a deploy would make, from a dry run on the manager. Pulls and builds no images. */
@@ -72,7 +76,8 @@ public record ProjectLauncher(ProjectDeployer deployer, Options options) {
         return deployer.deploy(prepared.name(), toStackSpec(prepared), options.removeOrphans());
     }
 
-    private static StackSpec toStackSpec(Project project) {
+    private StackSpec toStackSpec(Project prepared) throws InterruptedException {
+        Project project = deployer.retainVolumes(prepared, options.renewed());
         return StackSpecs.of(project, StackSpecs.services(project));
     }
 }

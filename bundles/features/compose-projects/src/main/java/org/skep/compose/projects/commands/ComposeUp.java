@@ -85,6 +85,11 @@ public final class ComposeUp implements ShellCommand, Validatable {
     @Option(names = "--force-recreate", description = "Recreate containers even if nothing has changed")
     private boolean forceRecreate;
 
+    @Option(
+            names = {"-V", "--renew-anon-volumes"},
+            description = "Recreate containers with new anonymous volumes")
+    private boolean renewVolumes;
+
     @Option(names = "--no-deps", description = "Do not start the services' dependencies")
     private boolean noDeps;
 
@@ -198,12 +203,15 @@ public final class ComposeUp implements ShellCommand, Validatable {
                     "--exit-code-from names " + exitCodeFrom + ", which this command does not start",
                     "add " + exitCodeFrom + " to the services on the command line");
         }
+        // As in Docker Compose, the dependencies of named services keep their anonymous volumes.
+        Set<String> named = services.isEmpty() ? selected.services().keySet() : Set.copyOf(services);
         ProjectLauncher launcher = new ProjectLauncher(
                 new ProjectDeployer(loaded, control, imageEngines, features, clock, session),
                 new ProjectLauncher.Options(
                         Optional.ofNullable(build ? ProjectImages.PullPolicy.BUILD : pull),
                         noBuild,
                         forceRecreate,
+                        renewVolumes ? named : Set.of(),
                         removeOrphans));
         if (dryRun) {
             return StackChanges.diffOutcome(launcher.dryRun(selected));

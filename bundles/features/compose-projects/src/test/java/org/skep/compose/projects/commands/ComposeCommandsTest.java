@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -402,23 +403,92 @@ class ComposeCommandsTest {
         assertThat(control.stacks.calls).hasSize(1);
     }
 
-    @Test
-    void anonymousVolumesKeepTheirData() throws IOException {
+    private List<String> sources(int service) {
+        return deployed(service).getTask().getContainer().getMountsList().stream()
+                .map(Mount::getSource)
+                .toList();
+    }
+
+    /** Stores a service with the specification of the last deploy. */
+    private void keepDeployed(String name, int index) {
+        control.services.add(Fakes.service(name, 1).toBuilder()
+                .setSpec(deployed(index).toBuilder()
+                        .mergeAnnotations(Annotations.newBuilder()
+                                .putLabels(Stacks.LABEL, "shop")
+                                .build()))
+                .build());
+    }
+
+    private void givenProjectWithAnonymousVolumes(String... existingVolumes) throws IOException {
         given("""
                 services:
                   db: {image: db, volumes: ["/cache", "data:/data/"]}
-                  web: {image: db, scale: 2}
                 volumes: {data: }
                 """);
         images.volumes.addAll(List.of("/var/lib/db", "/data"));
+        for (String name : existingVolumes) {
+            control.leader()
+                    .call(leader -> leader.createVolume(VolumeSpec.newBuilder()
+                            .setAnnotations(
+                                    Annotations.newBuilder().setName(name).putLabels(Stacks.LABEL, "shop"))
+                            .build()));
+        }
+    }
+
+    @Test
+    void anonymousVolumesGetNoName() throws IOException {
+        givenProjectWithAnonymousVolumes();
 
         printed(up(), "-d");
 
-        assertThat(deployed(0).getTask().getContainer().getMountsList())
-                .extracting(Mount::getSource)
-                .containsExactlyInAnyOrder("shop_db_cache", "shop_data", "shop_db_var_lib_db");
-        assertThat(deployed(1).getTask().getContainer().getMountsList()).isEmpty();
-        assertThat(control.stacks.deployed.getVolumesCount()).isEqualTo(3);
+        assertThat(sources(0)).containsExactly("", "shop_data");
+        assertThat(control.stacks.deployed.getVolumesCount()).isOne();
+    }
+
+    @Test
+    void keepsTheVolumesThatThePreviousReleaseHasNamed() throws IOException {
+        givenProjectWithAnonymousVolumes("shop_db_cache", "shop_db_var_lib_db");
+
+        printed(up(), "-d");
+        assertThat(sources(0)).containsExactly("shop_db_cache", "shop_data", "shop_db_var_lib_db");
+
+        keepDeployed("db", 0);
+        printed(up(), "-d");
+        assertThat(sources(0)).containsExactly("shop_db_cache", "shop_data", "shop_db_var_lib_db");
+        assertThatThrownBy(() -> printed(up(), "-d", "--scale", "db=2"))
+                .hasMessageContaining("would share volume shop_db_cache");
+
+        printed(up(), "-d", "-V");
+        assertThat(sources(0)).containsExactly("", "shop_data");
+    }
+
+    @Test
+    void aServiceWithNewerDataIgnoresTheVolumesThatThePreviousReleaseHasNamed() throws IOException {
+        givenProjectWithAnonymousVolumes("shop_db_cache");
+        inProject("db", 2);
+
+        printed(up(), "-d");
+
+        assertThat(sources(0)).containsExactly("", "shop_data");
+    }
+
+    @Test
+    void renewsTheAnonymousVolumesOfTheNamedServicesOnce() throws IOException {
+        given("services: {db: {image: db}, web: {image: web, depends_on: [db]}}");
+        Supplier<List<String>> generations = () -> control.stacks.deployed.getServicesList().stream()
+                .map(service ->
+                        service.getTask().getContainer().getLabelsOrDefault(ContainerLabels.VOLUME_GENERATION, ""))
+                .toList();
+
+        printed(up(), "-d", "-V", "web");
+        assertThat(generations.get()).containsExactly("", "1");
+
+        keepDeployed("web", 1);
+        printed(up(), "-d");
+        assertThat(generations.get()).containsExactly("", "1");
+
+        printed(up(), "-d", "--renew-anon-volumes");
+        assertThat(generations.get()).containsExactly("1", "2");
     }
 
     @Test
