@@ -23,6 +23,11 @@ class StoredFieldsTest {
 
     private static final Path RESOURCES = Path.of("src/test/resources");
 
+    /** The fields of {@code former.proto}, and a task's report that only these fields have used. */
+    private static final String MIGRATED = "docker.swarmkit.v1.(Node.mounted_paths|Cluster.former_hosts|MountedPath"
+            + "|Service.used_sources|UsedMountSource|TaskStatus.(paths_before_start|PathsBeforeStartEntry)).*"
+            + "|skep.v1.HostPathState.*";
+
     /** The {@code since} level by {@code NAME NUMBER TYPE}, for each field and each value of an enum. */
     private final Map<String, Integer> fields = storedFields();
 
@@ -41,7 +46,9 @@ class StoredFieldsTest {
 
     @Test
     void releasedFieldsKeepTheirNamesNumbersAndTypes() {
-        assertThat(fields.keySet()).containsAll(released.subList(1, released.size()));
+        assertThat(released.stream().skip(1).filter(field -> !fields.containsKey(field)))
+                .as("removed fields, which StateMigration converts")
+                .allMatch(field -> field.matches(MIGRATED));
     }
 
     @Test

@@ -162,7 +162,7 @@ final class TestManager {
         leaderShutdown.clear();
     }
 
-    /** The simulated nodes have all images. */
+    /** The simulated nodes have all images and host paths. */
     private static MessageSink<ToNode> respond(String nodeId, ReachRequest request, MessageSink<FromNode> responses) {
         FromNode.Builder response = FromNode.newBuilder();
         if (request.hasVolumeQuery()) {

@@ -17,9 +17,13 @@ import org.skep.protocol.value.ShellWords;
 import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.SourceDirectory;
 import org.skep.protocol.volume.VolumeData;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Checks that a task's sources have not disappeared, and adds their directories to the task's status. */
 record SourceInspector(DriverRegistry drivers, NodeVolumes volumes) {
+    private static final Logger LOG = LoggerFactory.getLogger(SourceInspector.class);
+
     private record Found(String name, HostPathState state, SourceDirectory directory) {}
 
     /**
@@ -41,8 +45,13 @@ record SourceInspector(DriverRegistry drivers, NodeVolumes volumes) {
     /** Adds the directories that the start has created, or that an earlier version has not reported. */
     void addMissing(TaskRecord record) throws InterruptedException {
         for (Mount mount : record.task().getSpec().getContainer().getMountsList()) {
-            if (!record.status().containsDirectories(mount.getTarget())) {
-                inspect(record, mount).ifPresent(source -> store(record, mount, source));
+            try {
+                if (!record.status().containsDirectories(mount.getTarget())) {
+                    inspect(record, mount).ifPresent(source -> store(record, mount, source));
+                }
+            } catch (SkepException e) {
+                // The error must not end a task that runs. The next task reports the directory.
+                LOG.debug("cannot inspect the source of {}", mount.getTarget(), e);
             }
         }
     }

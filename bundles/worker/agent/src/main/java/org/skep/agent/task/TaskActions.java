@@ -11,10 +11,15 @@ import org.skep.api.SkepException;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskExit;
+import org.skep.api.text.FailureText;
 import org.skep.protocol.TaskState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The blocking steps of one task's lifecycle. {@link TaskManager} runs one step at a time, on a worker thread. */
 final class TaskActions {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TaskActions.class);
 
     /** What this daemon run has established about the task's container or process, through the current driver. */
     private enum Container {
@@ -32,6 +37,7 @@ final class TaskActions {
     private final TaskContext context;
     private final TaskRecord record;
     private final ControllerHandle controllerHandle;
+    private final ReplicaVolumeTracker replicaVolumes;
 
     private volatile Container container = Container.UNCHECKED;
     private volatile boolean logArchived;
@@ -41,6 +47,8 @@ final class TaskActions {
         this.context = context;
         this.record = record;
         this.controllerHandle = controllerHandle;
+        this.replicaVolumes = context.attachments().replicaVolumes();
+        replicaVolumes.register(record, controllerHandle);
     }
 
     void onRuntimeRemoved() {
@@ -88,12 +96,13 @@ final class TaskActions {
                     // A previous daemon run prepared the task. Its container and mounts may be gone.
                     prepare();
                 }
+                replicaVolumes.requireExclusive(record);
                 if (container == Container.PREPARED) {
                     // The task may have waited for a long time since its preparation.
                     context.attachments().sources().check(record);
                     container = Container.CHECKED;
                 }
-                controllerHandle.controller().start();
+                start();
                 context.attachments().sources().addMissing(record);
                 Optional<TaskExit> exit = controllerHandle.exit();
                 if (exit.isPresent()) {
@@ -114,6 +123,7 @@ final class TaskActions {
                         return new Outcome.Exited(
                                 new TaskExit(-1, "its container or process no longer exists on this node"));
                     }
+                    recordUnknownVolumes();
                     context.attachments().networks().notifyConnected(record.content());
                     context.attachments().sources().addMissing(record);
                 }
@@ -128,14 +138,48 @@ final class TaskActions {
         return new Outcome.Done();
     }
 
+    /** A container that fails or is not healthy yet may already have written to its volumes. */
+    private void start() throws InterruptedException {
+        try {
+            controllerHandle.controller().start();
+        } catch (SkepException e) {
+            recordUnknownVolumes();
+            throw e;
+        }
+        recordUnknownVolumes();
+    }
+
+    /** An error must not end the task, which may be running. */
+    private void recordUnknownVolumes() throws InterruptedException {
+        try {
+            if (record.content().getAnonymousVolumesCount() == 0) {
+                replicaVolumes.recordMounted(record, controllerHandle.controller());
+            }
+        } catch (SkepException e) {
+            if (e.code().equals(RuntimeDriver.UNAVAILABLE)) {
+                throw e;
+            }
+            LOG.warn(
+                    "cannot report the anonymous volumes of task {}: {}",
+                    record.task().getId(),
+                    FailureText.describe(
+                            e.getMessage(), "task inspect " + record.task().getId()));
+        }
+    }
+
     private void prepare() throws InterruptedException {
+        replicaVolumes.inherit(record);
         context.attachments().attach(record);
         context.attachments().sources().check(record);
         if (context.secretFiles().provide(record)) {
             // An earlier controller has a task description without the secrets.
             controllerHandle.reset();
         }
-        controllerHandle.controller().prepare();
+        controllerHandle.controller().prepare(new AnonymousVolumes(record.content()).imageVolumeOptions());
+        // The runtime inspects each container after its start, so a task without volumes needs no request here.
+        if (!new AnonymousVolumes(record.content()).all().isEmpty()) {
+            replicaVolumes.recordMounted(record, controllerHandle.controller());
+        }
         container = Container.PREPARED;
     }
 
@@ -208,7 +252,7 @@ final class TaskActions {
         if (!context.attachments().detach(record) && !abandoning) {
             return new Outcome.Waiting("a driver that the task used is missing");
         }
-        context.attachments().removeAnonymousVolumes(record.task());
+        replicaVolumes.release(record);
         return new Outcome.Done();
     }
 
