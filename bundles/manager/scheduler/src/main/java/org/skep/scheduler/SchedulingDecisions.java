@@ -149,7 +149,7 @@ final class SchedulingDecisions {
                 .setStatus(decision.getStatus())
                 .setVolumeWarning(decision.getVolumeWarning())
                 .addAllRequiredVolumes(decision.getRequiredVolumesList())
-                .putAllExpectedDirectories(decision.getExpectedDirectoriesMap())
+                .addAllExpectedDirectories(decision.getExpectedDirectoriesList())
                 .build();
     }
 

@@ -58,9 +58,10 @@ final class VolumeScheduling {
     static boolean hasData(Task task, View view) {
         return !VolumeUse.mounts(task.getSpec()).isEmpty()
                 || !new Sources(view).of(task).isEmpty()
-                || task.getNodeId().isEmpty()
-                        && view.tasks().inSlot(task.getServiceId(), task.getSlot()).stream()
-                                .anyMatch(Sources::hasAnonymousData);
+                || view.tasks()
+                        .get(task.getPredecessorId())
+                        .filter(Sources::hasAnonymousData)
+                        .isPresent();
     }
 
     VolumeRecorder recorder() {

@@ -55,6 +55,10 @@ class RestoreControllerTest {
 
     @Test
     void replicasStartOnTheRestoredDataWhenEnoughNodesAreReady() throws InterruptedException {
+        // As for a service that has started with several replicas.
+        swarm.store.write(tx -> tx.update(tx.volumes().named("uploads").orElseThrow().toBuilder()
+                .clearSingleNode()
+                .build()));
         swarm.update("web", spec -> spec.getReplicatedBuilder().setReplicas(2));
         swarm = swarm.rebuild(2, false);
         swarm.join("host3");

@@ -1,10 +1,11 @@
 package org.skep.store.placement;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,6 +19,7 @@ import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.advice.RecoveryAdvice;
 import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.value.ShellWords;
+import org.skep.protocol.volume.ExpectedDirectory;
 import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.HostPathUse;
 import org.skep.protocol.volume.SourceDirectory;
@@ -64,9 +66,9 @@ public record SourceCheck(View view, MountSearch search, Task task) {
                         && isUsed(source.volume());
     }
 
-    /** Returns the directories that the task's node must find, by the target of the mount. */
-    public static Map<String, SourceDirectory> expectedDirectories(View view, Task task) {
-        Map<String, SourceDirectory> expected = new HashMap<>();
+    /** Returns the directories that the task's node must find. */
+    public static List<ExpectedDirectory> expectedDirectories(View view, Task task) {
+        List<ExpectedDirectory> expected = new ArrayList<>();
         for (Source source : new Sources(view).of(task)) {
             if (source.isRecorded() && !source.mayStartEmpty() && VolumeUse.isStable(source.mount())) {
                 Volume volume = source.volume();
@@ -74,11 +76,11 @@ public record SourceCheck(View view, MountSearch search, Task task) {
                         .or(() -> Optional.of(SourceDirectory.getDefaultInstance())
                                 .filter(any ->
                                         source.isPath() && source.mayCreate() && mustExist(task, source, volume)))
-                        .ifPresent(directory -> expected.put(
-                                source.mount().getTarget(),
-                                directory.toBuilder()
-                                        .setNetwork(Sources.storage(task, volume) == HostPathUse.Storage.NETWORK)
-                                        .build()));
+                        .ifPresent(directory -> expected.add(ExpectedDirectory.newBuilder()
+                                .setTarget(source.mount().getTarget())
+                                .setDirectory(directory.toBuilder()
+                                        .setNetwork(Sources.storage(task, volume) == HostPathUse.Storage.NETWORK))
+                                .build()));
             }
         }
         return expected;

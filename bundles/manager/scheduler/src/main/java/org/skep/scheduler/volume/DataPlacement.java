@@ -135,7 +135,7 @@ public final class DataPlacement {
                                 .filter(HostPaths::isVolume)
                                 .map(Names::of)
                                 .toList())
-                .putAllExpectedDirectories(SourceCheck.expectedDirectories(draft, task))
+                .addAllExpectedDirectories(SourceCheck.expectedDirectories(draft, task))
                 .build();
         Set<String> created = check.createdPaths(task.getNodeId());
         searches.forget(task);

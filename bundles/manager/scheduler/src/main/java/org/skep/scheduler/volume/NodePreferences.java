@@ -65,10 +65,10 @@ final class NodePreferences {
                         .isPresent())
                 .map(VolumeLocation::getNodeId)
                 .findFirst()
+                .or(slot::nodeOfAnonymousData)
                 .or(() -> slot.previous()
                         .map(Task::getNodeId)
                         .filter(id -> hasUnrecordedData
-                                || slot.hasAnonymousData()
                                 || locations().anyMatch(location -> location.getNodeId()
                                         .equals(id))));
     }

@@ -40,13 +40,12 @@ record SlotHistory(View view, Task task, Optional<Task> previous) {
                         && other.getStatus().getState() != TaskState.REJECTED);
     }
 
-    /** Returns whether a stopped task has left an anonymous volume for its replacement on the previous node. */
-    boolean hasAnonymousData() {
-        return previous.filter(other -> !PlacementNode.active(other)).isPresent()
-                && assigned(view, task)
-                        .anyMatch(
-                                other -> other.getNodeId().equals(previous.get().getNodeId())
-                                        && Sources.hasAnonymousData(other));
+    /** Returns the node on which a stopped task has left an anonymous volume for this task. */
+    Optional<String> nodeOfAnonymousData() {
+        return view.tasks()
+                .get(task.getPredecessorId())
+                .filter(predecessor -> !PlacementNode.active(predecessor) && Sources.hasAnonymousData(predecessor))
+                .map(Task::getNodeId);
     }
 
     /** The resources of the previous task count as free, because they are released before the new task starts. */

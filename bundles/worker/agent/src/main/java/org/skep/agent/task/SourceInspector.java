@@ -14,6 +14,7 @@ import org.skep.protocol.Mount;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.BindMounts;
 import org.skep.protocol.value.ShellWords;
+import org.skep.protocol.volume.ExpectedDirectory;
 import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.SourceDirectory;
 import org.skep.protocol.volume.VolumeData;
@@ -34,9 +35,10 @@ record SourceInspector(DriverRegistry drivers, NodeVolumes volumes) {
     void check(TaskRecord record) throws InterruptedException {
         for (Mount mount : record.task().getSpec().getContainer().getMountsList()) {
             Optional<Found> found = inspect(record, mount);
-            SourceDirectory expected = record.task().getExpectedDirectoriesOrDefault(mount.getTarget(), null);
-            if (found.isPresent() && expected != null) {
-                requirePresent(found.get(), expected);
+            for (ExpectedDirectory expected : record.task().getExpectedDirectoriesList()) {
+                if (found.isPresent() && expected.getTarget().equals(mount.getTarget())) {
+                    requirePresent(found.get(), expected.getDirectory());
+                }
             }
             found.ifPresent(source -> store(record, mount, source));
         }
