@@ -60,7 +60,7 @@ class VolumeBackupsIT {
                     "host2 is down", () -> SwarmFixture.status(manager, worker).equals("Down"));
             assertThat(manager.skep("volume restore -f data").expect(1).err()).contains("host2, which is down");
             SwarmFixture.eventually("the advice names the backup", () -> swarm.skep("service explain db")
-                    .matches("(?s).*newest backup \\(.* ago\\), run \"volume restore data --to NODE\".*"));
+                    .matches("(?s).*newest backup \\(from [0-9T:-]+Z\\), run \"volume restore data --to NODE\".*"));
             swarm.skep("volume update data --start-empty");
             swarm.awaitRunning("db", 1, worker);
             SwarmFixture.eventually("the volume records its node", () -> swarm.skep("volume ls --format {{.Nodes}}")

@@ -101,6 +101,7 @@ class CommandTableTest extends CommandTable {
             VIEWER    task logs
             VIEWER    task stats
             VIEWER    version, compose version
+            VIEWER    volume data
             VIEWER    volume inspect
             VIEWER    volume ls, volume list
             """;

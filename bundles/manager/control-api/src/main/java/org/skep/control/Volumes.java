@@ -6,8 +6,11 @@ import java.util.List;
 import org.skep.protocol.HostPaths;
 import org.skep.protocol.Volume;
 import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.DataRowList;
+import org.skep.protocol.control.ListDataRowsRequest;
 import org.skep.protocol.control.RemoveVolumeRequest;
 import org.skep.protocol.control.VolumeList;
+import org.skep.protocol.volume.DataRow;
 
 /** Reads and removes swarm-wide volume definitions: a name, a driver and its options. */
 public final class Volumes extends ObjectReader<Volume> {
@@ -28,6 +31,11 @@ public final class Volumes extends ObjectReader<Volume> {
     @Override
     public List<Volume> list() {
         return listWithHostPaths().stream().filter(HostPaths::isVolume).toList();
+    }
+
+    /** Returns the rows of the data table. */
+    public List<DataRow> data(ListDataRowsRequest selection) {
+        return api.list(ControlGrpc.getListDataRowsMethod(), selection, DataRowList::getRowsList);
     }
 
     /** Also returns the records of host paths. */

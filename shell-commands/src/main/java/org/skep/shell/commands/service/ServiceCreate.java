@@ -21,6 +21,7 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.control.plugin.ServiceOptions;
+import org.skep.control.status.DataChanges;
 import org.skep.control.status.Goal;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.ImageName;
@@ -40,6 +41,7 @@ import org.skep.shell.commands.field.ServiceDraft;
 import org.skep.shell.commands.field.ServiceFields;
 import org.skep.shell.commands.field.ServiceOperation;
 import org.skep.shell.commands.network.LocalNetworkWarning;
+import org.skep.shell.commands.progress.DataNotice;
 import org.skep.shell.commands.progress.ServiceConvergence;
 import org.skep.shell.commands.registry.DigestResolver;
 import org.skep.shell.model.DynamicFlags;
@@ -147,10 +149,10 @@ public final class ServiceCreate implements ShellCommand, DynamicFlags, Validata
                 listeners, List.of(spec), session, () -> control.services().create(spec, Requesters.of(session)));
         LocalNetworkWarning.warn(service, control, session);
         serviceOptions.warnings(service.getSpec()).forEach(line -> session.err().println("warning: " + line));
-
         session.err().flush();
-        return waitOptions.printAndWait(
-                service.getId(), new ServiceConvergence(control, clock, session), service, Goal.CHANGED);
+        return DataNotice.of(session, waitOptions.quiet(), () -> DataChanges.ofNewService(control, service.getId()))
+                .printAfter(() -> waitOptions.printAndWait(
+                        service.getId(), new ServiceConvergence(control, clock, session), service, Goal.CHANGED));
     }
 
     private ServiceSpec initialSpec() {

@@ -1,6 +1,7 @@
 package org.skep.shell.commands.service;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -16,6 +17,8 @@ import org.skep.control.Control;
 import org.skep.control.LeaderStub;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.control.status.DataChanges;
+import org.skep.control.status.DataRowText;
 import org.skep.protocol.control.Explanation;
 import org.skep.protocol.control.ExplanationList;
 import org.skep.shell.commands.completion.ServiceNames;
@@ -53,17 +56,31 @@ public final class ServiceExplain implements ShellCommand {
     public Outcome run(Session session) {
         List<Explanation> explanations = services.stream()
                 .distinct()
-                .flatMap(service -> control
-                        .leader()
-                        .list(
-                                leader -> leader.explainService(LeaderStub.reference(service)),
-                                ExplanationList::getExplanationsList)
-                        .stream())
+                .flatMap(service -> Stream.concat(explainTasks(service), explainData(service)))
                 .toList();
         List<Column<Explanation>> columns = List.of(
                 Column.of("ID", "ID", explanation -> TableText.shortId(explanation.getTask(), options.noTrunc())),
                 Column.of("TASK", "Task", Explanation::getSubject),
                 Column.of("WHY", "Why", explanation -> String.join("; ", explanation.getReasonsList())));
         return Outcome.table(columns, explanations, options);
+    }
+
+    private Stream<Explanation> explainTasks(String service) {
+        return control
+                .leader()
+                .list(
+                        leader -> leader.explainService(LeaderStub.reference(service)),
+                        ExplanationList::getExplanationsList)
+                .stream();
+    }
+
+    /** Leaves out the remedies, because a task that waits has its own. */
+    private Stream<Explanation> explainData(String service) {
+        return DataChanges.currentRows(control, service).stream()
+                .map(DataRowText::new)
+                .map(row -> Explanation.newBuilder()
+                        .setSubject(row.service())
+                        .addReasons("uses " + row.summary())
+                        .build());
     }
 }

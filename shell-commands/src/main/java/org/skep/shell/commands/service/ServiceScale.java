@@ -19,6 +19,7 @@ import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.control.status.DataChanges;
 import org.skep.control.status.Goal;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -27,6 +28,7 @@ import org.skep.shell.commands.ConflictRetry;
 import org.skep.shell.commands.completion.ServiceNames;
 import org.skep.shell.commands.field.ReplicaCount;
 import org.skep.shell.commands.network.LocalNetworkWarning;
+import org.skep.shell.commands.progress.DataNotice;
 import org.skep.shell.commands.progress.ServiceConvergence;
 import org.skep.shell.commands.value.ValueErrors;
 import picocli.CommandLine.Command;
@@ -86,8 +88,12 @@ public final class ServiceScale implements ShellCommand, Validatable {
     public Outcome run(Session session) throws InterruptedException {
         List<SkepException> failures = new ArrayList<>();
         List<Service> scaled = new ArrayList<>();
+        List<DataChanges> data = new ArrayList<>();
         for (ScaleArgument scale : scales) {
             try {
+                if (!waitOptions.quiet()) {
+                    data.add(DataChanges.ofService(control, scale.service()));
+                }
                 Service service = ConflictRetry.run(() -> scale(scale, session));
                 scaled.add(service);
                 LocalNetworkWarning.warn(service, control, session);
@@ -104,6 +110,7 @@ public final class ServiceScale implements ShellCommand, Validatable {
                 failures.add(e);
             }
         }
+        new DataNotice(session, data).print();
         return failures.isEmpty() ? Outcome.done() : new Outcome.Several(List.of(), failures);
     }
 

@@ -19,6 +19,7 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.control.plugin.ServiceOptions;
+import org.skep.control.status.DataChanges;
 import org.skep.control.status.Goal;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -33,6 +34,7 @@ import org.skep.shell.commands.field.ServiceDraft;
 import org.skep.shell.commands.field.ServiceFields;
 import org.skep.shell.commands.field.ServiceOperation;
 import org.skep.shell.commands.network.LocalNetworkWarning;
+import org.skep.shell.commands.progress.DataNotice;
 import org.skep.shell.commands.progress.ServiceConvergence;
 import org.skep.shell.commands.registry.DigestResolver;
 import org.skep.shell.model.DynamicFlags;
@@ -113,6 +115,7 @@ public final class ServiceUpdate implements ShellCommand, DynamicFlags, Validata
         if (rollback) {
             new RollbackOperation(control, session, /* dryRun= */ false).confirmEarlierSecrets(reference);
         }
+        DataNotice data = DataNotice.of(session, waitOptions.quiet(), () -> DataChanges.ofService(control, reference));
         Service service = ConflictRetry.run(() -> update(flags, session));
         for (DeployListener listener : listeners) {
             listener.afterDeploy(List.of(service.getSpec()), session);
@@ -121,7 +124,8 @@ public final class ServiceUpdate implements ShellCommand, DynamicFlags, Validata
         serviceOptions.warnings(service.getSpec()).forEach(line -> session.err().println("warning: " + line));
         session.err().flush();
         Goal goal = rollback ? Goal.ROLLED_BACK : Goal.after(service);
-        return waitOptions.printAndWait(reference, new ServiceConvergence(control, clock, session), service, goal);
+        return data.printAfter(() ->
+                waitOptions.printAndWait(reference, new ServiceConvergence(control, clock, session), service, goal));
     }
 
     private Service update(ParsedFlags flags, Session session) {

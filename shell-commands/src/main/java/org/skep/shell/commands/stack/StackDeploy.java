@@ -30,6 +30,7 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.control.plugin.ServiceOptions;
+import org.skep.control.status.DataChanges;
 import org.skep.images.SwarmBuilds;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.stack.StackChange;
@@ -38,6 +39,7 @@ import org.skep.shell.commands.completion.StackNames;
 import org.skep.shell.commands.feature.BuildOverrides;
 import org.skep.shell.commands.feature.DeployListener;
 import org.skep.shell.commands.feature.ImageBuilder;
+import org.skep.shell.commands.progress.DataNotice;
 import org.skep.shell.commands.service.Requesters;
 import org.skep.shell.commands.service.WaitOptions;
 import org.skep.shell.feature.Features;
@@ -188,6 +190,7 @@ public final class StackDeploy implements ShellCommand, DynamicFlags, Validatabl
         }
         List<StackChange> changes;
         boolean rollsBack;
+        DataNotice data;
         try (ExtractedProject archive = new ExtractedProject(BUILD_DIRECTORY)) {
             ArchiveReader archiveReader = build || buildIfNeeded ? archive::extract : ArchivedFiles::read;
             Project loadedProject = fileOptions.read(session, stack, directory, serviceOptions.all(), archiveReader);
@@ -202,6 +205,7 @@ public final class StackDeploy implements ShellCommand, DynamicFlags, Validatabl
                 checkBuild();
                 build = true;
             }
+            data = DataNotice.of(session, dryRun || waitOptions.quiet(), () -> DataChanges.ofStack(control, stack));
             try (SwarmBuilds.Reservation ignored = reserveImages(loadedProject)) {
                 changes = deploy(
                         build
@@ -216,9 +220,9 @@ public final class StackDeploy implements ShellCommand, DynamicFlags, Validatabl
             StackChanges.printWarnings(changes, session);
             return StackChanges.diffOutcome(changes);
         }
-        return StackChanges.printAndWait(
+        return data.printAfter(() -> StackChanges.printAndWait(
                 stack, changes, waitOptions, session, quiet -> new ReleaseWaiter(control, clock, session, stack)
-                        .await(changes, rollsBack, quiet));
+                        .await(changes, rollsBack, quiet)));
     }
 
     private List<StackChange> deploy(Project loaded, boolean rollsBack, String commit, Session session)

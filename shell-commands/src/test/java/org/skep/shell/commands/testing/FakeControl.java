@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Backups;
@@ -45,8 +46,10 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.access.UserChange;
 import org.skep.protocol.access.UserChangeResult;
 import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.DataRowList;
 import org.skep.protocol.control.Explanation;
 import org.skep.protocol.control.ExplanationList;
+import org.skep.protocol.control.ListDataRowsRequest;
 import org.skep.protocol.control.NetworkPathList;
 import org.skep.protocol.control.RemoveVolumeRequest;
 import org.skep.protocol.control.RevisionList;
@@ -55,6 +58,7 @@ import org.skep.protocol.control.VolumeList;
 import org.skep.protocol.control.VolumeRemoval;
 import org.skep.protocol.reach.NetworkPath;
 import org.skep.protocol.revision.Revision;
+import org.skep.protocol.volume.DataRow;
 import org.skep.protocol.volume.VolumeMove;
 
 /** An in-memory {@code Control} that keeps the swarm's objects in lists. */
@@ -96,6 +100,8 @@ public final class FakeControl extends StubControl {
     public final Set<String> mountedVolumes = new HashSet<>();
     /** The names of volumes whose removal fails with a lost leader. */
     public final Set<String> brokenVolumes = new HashSet<>();
+
+    public Function<ListDataRowsRequest, List<DataRow>> dataRows = request -> List.of();
 
     /** Makes every volume removal fail. */
     public boolean leaderless;
@@ -254,6 +260,9 @@ public final class FakeControl extends StubControl {
             volumeUpdates.add(request);
             return volumes().get(request.getReference());
         });
+        leader.on(ControlGrpc.getListDataRowsMethod(), request -> DataRowList.newBuilder()
+                .addAllRows(dataRows.apply(request))
+                .build());
         leader.on(ControlGrpc.getFindVolumeCopiesMethod(), request -> VolumeList.newBuilder()
                 .addAllVolumes(volumes.stream()
                         .filter(volume -> request.getVolumeIdsList().contains(volume.getId()))

@@ -17,6 +17,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.stack.StackChange;
+import org.skep.shell.commands.progress.DataNotice;
 import org.skep.shell.commands.progress.FailureReport;
 import org.skep.shell.commands.progress.StackConvergence;
 
@@ -58,14 +59,14 @@ public final class AttachedProject {
         this.options = options;
     }
 
-    Outcome run(boolean forceRecreate) throws InterruptedException {
+    Outcome run(boolean forceRecreate, DataNotice data) throws InterruptedException {
         boolean stopOnFirstExit =
                 options.abortOnExit() || !options.exitCodeFrom().isEmpty();
         try {
             boolean quiet = false;
-            DeploymentStatus startStatus = new StackConvergence(
-                            control, deployer.clock(), session, ProjectDeployer.UNTIL_RUNNING)
-                    .follow(deployer.start(changes, forceRecreate), quiet);
+            DeploymentStatus startStatus = data.printAfter(
+                    () -> new StackConvergence(control, deployer.clock(), session, ProjectDeployer.UNTIL_RUNNING)
+                            .follow(deployer.start(changes, forceRecreate), quiet));
             Outcome outcome;
             // True if all containers started, even if some have since exited with an error.
             if (startStatus.onlyProgramsFailed()) {

@@ -10,10 +10,12 @@ import java.util.Set;
 import org.skep.api.command.Outcome;
 import org.skep.compose.Project;
 import org.skep.compose.Service;
+import org.skep.control.status.DataChanges;
 import org.skep.control.status.DeploymentTracker;
 import org.skep.control.status.Goal;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.shell.commands.progress.DataNotice;
 import org.skep.shell.commands.progress.StackConvergence;
 import org.skep.shell.commands.stack.StackSpecs;
 
@@ -45,23 +47,32 @@ public record ProjectLauncher(ProjectDeployer deployer, Options options) {
      */
     public Set<String> upDetached(Project project, boolean requireHealthy, Optional<Duration> timeout)
             throws InterruptedException {
-        List<StackChange> changes = deploy(prepare(project));
+        Project prepared = prepare(project);
+        DataNotice data = dataNotice(project);
+        List<StackChange> changes = deploy(prepared);
         Instant deadline = timeout.map(deployer.clock().instant()::plus).orElse(Instant.MAX);
         Map<String, Goal> goals = deployer.start(changes, options.forceRecreate());
         DeploymentTracker.Options waitOptions = new DeploymentTracker.Options(requireHealthy, deadline);
         boolean quiet = false;
-        new StackConvergence(deployer.control(), deployer.clock(), deployer.session(), waitOptions)
-                .await(project.name(), goals, quiet);
-        return goals.keySet();
+        return data.printAfter(() -> {
+            new StackConvergence(deployer.control(), deployer.clock(), deployer.session(), waitOptions)
+                    .await(project.name(), goals, quiet);
+            return goals.keySet();
+        });
     }
 
     /** Starts the services, streams their logs until the services exit, and returns the command's exit status. */
     public Outcome upAttached(Project project, AttachedProject.Options attachOptions) throws InterruptedException {
         Project prepared = prepare(project);
+        DataNotice data = dataNotice(project);
         Instant startTime = deployer.clock().instant();
         List<StackChange> changes = deploy(prepared);
         return new AttachedProject(deployer, project.name(), changes, startTime, attachOptions)
-                .run(options.forceRecreate());
+                .run(options.forceRecreate(), data);
+    }
+
+    private DataNotice dataNotice(Project project) {
+        return new DataNotice(deployer.session(), List.of(DataChanges.ofStack(deployer.control(), project.name())));
     }
 
     private Project prepare(Project project) throws InterruptedException {

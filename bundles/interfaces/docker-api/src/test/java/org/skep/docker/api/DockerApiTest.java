@@ -40,9 +40,11 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.UpdateChecks;
 import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.DataRowList;
 import org.skep.protocol.control.Invitation;
 import org.skep.protocol.control.TaskCounts;
 import org.skep.protocol.control.TaskList;
+import org.skep.protocol.volume.DataRow;
 import org.skep.shell.budget.ResponseBudget;
 
 class DockerApiTest {
@@ -51,6 +53,7 @@ class DockerApiTest {
 
     private final List<Service> services = new ArrayList<>(List.of(service("web"), service("db")));
     private final List<String> proxied = new ArrayList<>();
+    private final List<DataRow> dataRows = new ArrayList<>();
     private final DockerApi api = new DockerApi(control(), swarm(), config(), new ResponseBudget(), engine());
 
     @AfterEach
@@ -98,6 +101,14 @@ class DockerApiTest {
                 request -> services.removeIf(service -> service.getId().equals(request.getReference())));
         leader.on(ControlGrpc.getUpdateServiceMethod(), request -> {
             throw SkepException.state("OUT_OF_SEQUENCE", "service web: update out of sequence", "again");
+        });
+        leader.on(
+                ControlGrpc.getListDataRowsMethod(),
+                request -> DataRowList.newBuilder().addAllRows(dataRows).build());
+        leader.on(ControlGrpc.getCreateServiceMethod(), request -> service("new"));
+        leader.on(ControlGrpc.getRollbackServiceMethod(), request -> {
+            dataRows.add(dataRow("added", DataRow.Result.STARTS_EMPTY));
+            return service("web");
         });
         leader.on(ControlGrpc.getGetClusterMethod(), request -> Cluster.getDefaultInstance());
         leader.on(
@@ -290,6 +301,40 @@ class DockerApiTest {
         RecordingExchange asked = sendRequest(VIEWER, method, path, "");
         assertThat(asked.status).isEqualTo(403);
         assertThat(asked.text()).contains("needs the role").contains("ann is viewer");
+    }
+
+    private static DataRow dataRow(String volume, DataRow.Result failure) {
+        return DataRow.newBuilder()
+                .setService("web")
+                .setSource(volume)
+                .setFailure(failure)
+                .setRemedy("fix it")
+                .build();
+    }
+
+    @Test
+    void createWarnsAboutDataAtRisk() throws IOException {
+        dataRows.addAll(List.of(dataRow("safe", DataRow.Result.KEEPS), dataRow("db", DataRow.Result.WAITS)));
+
+        assertThat(sendRequest(Role.OPERATOR, "POST", "/services/create", """
+                        {"TaskTemplate": {"ContainerSpec": {"Image": "a",
+                          "Mounts": [{"Type": "volume", "Source": "db", "Target": "/db"}]}}}""").text())
+                .contains("\"Warnings\":[\"service web uses volume db (node: not chosen yet, backup: no, update: keeps"
+                        + " data, drain: keeps data, node failure: waits): fix it\"]");
+    }
+
+    @Test
+    void updateWarnsOnlyAboutChangedData() throws IOException {
+        dataRows.add(dataRow("unchanged", DataRow.Result.WAITS));
+
+        assertThat(sendRequest(
+                                Role.OPERATOR,
+                                "POST",
+                                "/services/web/update?version=1&rollback=previous",
+                                "{\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"a\"}}}")
+                        .text())
+                .contains("volume added", "node failure: starts empty")
+                .doesNotContain("unchanged");
     }
 
     @Test

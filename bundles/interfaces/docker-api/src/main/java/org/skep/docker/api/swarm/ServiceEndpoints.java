@@ -14,6 +14,8 @@ import java.util.Set;
 import org.skep.api.SkepException;
 import org.skep.control.Control;
 import org.skep.control.Services;
+import org.skep.control.status.DataChanges;
+import org.skep.control.status.DataRowText;
 import org.skep.docker.api.http.ApiCall;
 import org.skep.docker.api.http.ApiRouter;
 import org.skep.docker.api.http.Filters;
@@ -150,10 +152,13 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
         Service service = control.leader().call(leader -> leader.createService(request));
         Map<String, Object> response = new HashMap<>();
         response.put("ID", service.getId());
-        response.put(
-                "Warnings",
-                DeprecatedNetworks.warnings(json, ServiceSpec.getDefaultInstance())
-                        .orElse(null));
+        List<String> warnings = new ArrayList<>(DeprecatedNetworks.warnings(json, ServiceSpec.getDefaultInstance())
+                .orElse(List.of()));
+        // The volumes of the image are not known yet.
+        if (spec.getTask().getContainer().getMountsCount() > 0) {
+            warnings.addAll(dataWarnings(DataChanges.ofNewService(control, service.getId())));
+        }
+        response.put("Warnings", warnings.isEmpty() ? null : warnings);
         call.respond(201, response);
     }
 
@@ -165,6 +170,7 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
         Optional<String> rollback = call.query("rollback").filter(value -> !NO_ROLLBACK.contains(value));
         List<String> warnings = new ArrayList<>(
                 DeprecatedNetworks.warnings(json, service.getSpec()).orElse(List.of()));
+        DataChanges data = DataChanges.ofService(control, service.getId());
         if (rollback.isPresent()) {
             if (!rollback.get().equals("previous")) {
                 throw SkepException.user(
@@ -188,9 +194,18 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
             control.leader().call(leader -> leader.updateService(request));
             RemovedRoutes.warnings(service.getSpec(), kept).forEach(warnings::add);
         }
+        warnings.addAll(dataWarnings(data));
         Map<String, Object> response = new HashMap<>();
         response.put("Warnings", warnings.isEmpty() ? null : warnings);
         call.respond(response);
+    }
+
+    private static List<String> dataWarnings(DataChanges changes) {
+        return changes.rows().stream()
+                .map(DataRowText::new)
+                .filter(DataRowText::hasRisk)
+                .map(DataRowText::warning)
+                .toList();
     }
 
     private void remove(ApiCall call) throws IOException {

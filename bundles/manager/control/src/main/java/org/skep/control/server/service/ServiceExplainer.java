@@ -67,7 +67,9 @@ final class ServiceExplainer {
                 reasons.add(1, placementRules);
                 reasons.addAll(describeData(slot.task()));
             }
-            if (slot.task().getStatus().getState() != TaskState.RUNNING) {
+            // The scheduler's message can already have this advice.
+            if (slot.task().getStatus().getState() != TaskState.RUNNING
+                    && reasons.stream().noneMatch(reason -> reason.contains("\"volume restore"))) {
                 reasons.addAll(describeBackups(slot.task()));
             }
             if (UnavailableNodes.affect(slot.task())) {
@@ -153,7 +155,6 @@ final class ServiceExplainer {
         }
         for (Volume volume : new VolumeUse(view).ownVolumes(task, task.getNodeId())) {
             String name = ShellWords.quote(Names.of(volume));
-            lines.add("runs on the node with the data of " + VolumeLocations.describe(volume));
             VolumeLocations.inState(volume, VolumeLocation.State.OUTDATED).stream()
                     .map(VolumeLocations::nodeName)
                     .forEach(node -> lines.add("node " + node + " has other data of " + VolumeLocations.describe(volume)

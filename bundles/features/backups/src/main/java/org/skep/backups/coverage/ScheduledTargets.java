@@ -1,0 +1,31 @@
+package org.skep.backups.coverage;
+
+import java.util.List;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.skep.api.swarm.Swarm;
+import org.skep.backups.state.BackupJob;
+import org.skep.control.access.Principal;
+import org.skep.control.server.volume.SwarmBackupSchedules;
+
+/** Reports the scheduled backups of the swarm to the data table. */
+@Component
+public final class ScheduledTargets implements SwarmBackupSchedules {
+
+    private final Swarm swarm;
+
+    @Activate
+    public ScheduledTargets(@Reference Swarm swarm) {
+        this.swarm = swarm;
+    }
+
+    @Override
+    public List<String> targets() {
+        return Principal.DAEMON.get(() -> swarm.localView().resources(BackupJob.SETTINGS).stream()
+                .map(settings -> settings.value().job())
+                .filter(job -> job.kind() == BackupJob.Kind.BACKUP)
+                .map(BackupJob::target)
+                .toList());
+    }
+}

@@ -1,0 +1,81 @@
+package org.skep.control.status;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.control.Control;
+import org.skep.control.LeaderStub;
+import org.skep.control.Volumes;
+import org.skep.protocol.control.ListDataRowsRequest;
+import org.skep.protocol.volume.DataRow;
+
+/**
+ * Finds the rows of the data table that a deploy adds or changes. Create an instance before the deploy. If the leader
+ * cannot provide the table, there are no rows, because the deploy does not depend on the table.
+ *
+ * @param before empty if the table was not available before the deploy
+ */
+public record DataChanges(Control control, ListDataRowsRequest selection, Optional<List<DataRow>> before) {
+
+    /** Longer than the leader's wait for nodes that do not respond. */
+    private static final long TIMEOUT_SECONDS = 8;
+
+    public static DataChanges ofStack(Control control, String stack) {
+        ListDataRowsRequest selection =
+                ListDataRowsRequest.newBuilder().setStack(stack).build();
+        return new DataChanges(control, selection, read(control, selection));
+    }
+
+    public static DataChanges ofService(Control control, String reference) {
+        return new DataChanges(control, select(reference), read(control, select(reference)));
+    }
+
+    /** All rows of the service count as new, so this method may be called after the deploy. */
+    public static DataChanges ofNewService(Control control, String reference) {
+        return new DataChanges(control, select(reference), Optional.of(List.of()));
+    }
+
+    /** Returns all rows of the service, for output that is also useful without the rows. */
+    public static List<DataRow> currentRows(Control control, String reference) {
+        return read(control, select(reference)).orElse(List.of());
+    }
+
+    /** Reads the table again, and returns the rows that are new or changed. */
+    public List<DataRow> rows() {
+        if (before.isEmpty()) {
+            return List.of();
+        }
+        Set<DataRow> known =
+                before.get().stream().map(DataChanges::withoutNodes).collect(Collectors.toSet());
+        return read(control, selection).orElse(List.of()).stream()
+                .filter(row -> !known.contains(withoutNodes(row)))
+                .toList();
+    }
+
+    /** A remedy can also name a node. */
+    private static DataRow withoutNodes(DataRow row) {
+        return row.toBuilder().clearNodes().clearRemedy().build();
+    }
+
+    private static ListDataRowsRequest select(String service) {
+        return ListDataRowsRequest.newBuilder().addServices(service).build();
+    }
+
+    private static Optional<List<DataRow>> read(Control control, ListDataRowsRequest selection) {
+        try {
+            LeaderStub leader =
+                    new LeaderStub(control.leader().stub().withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            return Optional.of(new Volumes(leader).data(selection));
+        } catch (SkepException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                // Ctrl-C must end the command before the deploy.
+                throw e;
+            }
+            return e.code().equals(ErrorCodes.NOT_FOUND) ? Optional.of(List.of()) : Optional.empty();
+        }
+    }
+}
