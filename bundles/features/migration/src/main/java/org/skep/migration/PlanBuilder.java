@@ -48,7 +48,6 @@ record PlanBuilder(SwarmModeState source, Findings findings) {
                 objects.addServices(spec);
             });
         }
-        volumes.warnAboutSharedNames();
         for (SwarmModeNode node : source.nodes()) {
             if (nodes.containsKey(node.id())) {
                 objects.addNodes(MigratedNode.newBuilder()
@@ -62,7 +61,9 @@ record PlanBuilder(SwarmModeState source, Findings findings) {
                 source,
                 ids(nodes),
                 volumes.homes(),
-                objects.addAllVolumes(volumes.volumes()).build());
+                objects.addAllVolumes(volumes.volumes())
+                        .addAllTasks(volumes.tasks())
+                        .build());
     }
 
     /** Skep's nodes have their own roles, host names and engine labels, which may differ from swarm mode's. */

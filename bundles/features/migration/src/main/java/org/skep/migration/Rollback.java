@@ -98,7 +98,9 @@ record Rollback(MigrationContext context) {
         context.journals()
                 .save(
                         context.journal().withPlan(plan).in(MigrationPhase.RESTORING),
-                        MigrationWrite.newBuilder().addAllRemoveVolumes(planner.volumeNames()));
+                        MigrationWrite.newBuilder()
+                                .addAllRemoveVolumes(planner.volumeNames())
+                                .addAllRemoveVolumes(planner.hostPathIds()));
     }
 
     private List<String> remainingTasks(NodeEngines engines) {

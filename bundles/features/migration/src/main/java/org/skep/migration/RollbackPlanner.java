@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.skep.control.Control;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
@@ -146,6 +147,23 @@ record RollbackPlanner(MigrationContext context, Findings findings) {
             }
         }
         return names;
+    }
+
+    /** Returns the IDs of the records that the host paths of the migrated services can have. */
+    Set<String> hostPathIds() {
+        MigrationPlan plan = context.plan();
+        Set<String> paths = new TreeSet<>();
+        migratedVolumes().forEach(volume -> HostPaths.device(volume.getSpec().getDriver())
+                .ifPresent(paths::add));
+        for (ServiceSpec spec : plan.objects().getServicesList()) {
+            // A path whose name depends on the node has no record, so any node gives the names. Global tasks have slot
+            // 0.
+            for (long slot = 0; slot <= Math.max(1, spec.getReplicated().getReplicas()); slot++) {
+                paths.addAll(
+                        SlotVolumes.hostPaths(spec, slot, plan.source().nodes().get(0)));
+            }
+        }
+        return paths.stream().map(HostPaths::id).collect(Collectors.toSet());
     }
 
     List<String> busyVolumes() {

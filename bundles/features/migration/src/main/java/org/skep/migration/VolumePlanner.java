@@ -4,12 +4,11 @@ import static org.skep.migration.EngineJson.labels;
 import static org.skep.migration.EngineJson.list;
 import static org.skep.migration.EngineJson.text;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.skep.control.Stacks;
 import org.skep.docker.json.JsonValue;
@@ -21,9 +20,11 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.control.MigratedTask;
+import org.skep.protocol.placement.BindMounts;
 import org.skep.protocol.volume.VolumeLocation;
 
-/** Determines the volumes of the migrated services, and the nodes that have their data. */
+/** Determines the volumes of the migrated services, and the nodes on which the tasks with mounts ran. */
 final class VolumePlanner {
     private final SwarmModeState source;
     private final Map<String, Node> nodes;
@@ -31,7 +32,7 @@ final class VolumePlanner {
     private final Findings findings;
     private final Map<String, Volume> volumes = new TreeMap<>();
     private final Map<String, List<String>> homes = new TreeMap<>();
-    private final Set<String> replicatedVolumes = new TreeSet<>();
+    private final List<MigratedTask> tasks = new ArrayList<>();
 
     /**
      * @param nodes the Skep nodes by node ID in swarm mode
@@ -46,7 +47,7 @@ final class VolumePlanner {
     }
 
     void add(SwarmModeService service, ServiceSpec spec) {
-        if (SlotVolumes.named(spec).isEmpty()) {
+        if (spec.getTask().getContainer().getMountsCount() == 0) {
             return;
         }
         List<String> nodeIds = service.isReplicated()
@@ -59,7 +60,7 @@ final class VolumePlanner {
             long slot = i + 1L;
             source.node(nodeIds.get(i)).ifPresent(node -> addSlot(service, spec, slot, node));
         }
-        if (service.isReplicated()) {
+        if (service.isReplicated() && !SlotVolumes.named(spec).isEmpty()) {
             // A slot without a task may get data in Skep, which a rollback must find.
             homes.put(
                     service.name(),
@@ -76,25 +77,39 @@ final class VolumePlanner {
 
     private void addSlot(SwarmModeService service, ServiceSpec spec, long slot, SwarmModeNode node) {
         Node skepNode = nodes.get(node.id());
+        boolean needsNode = service.replicas() == 1
+                && !BindMounts.mayStartEmpty(spec)
+                && spec.getTask().getContainer().getMountsList().stream().anyMatch(BindMounts::holdsData);
         for (Mount mount : SlotVolumes.expand(spec, slot, node)) {
             String name = mount.getSource();
             Volume volume = volumes.computeIfAbsent(name, missing -> newVolume(mount, findOnEngine(skepNode, name)));
-            if (!VolumeLocations.isTracked(volume)) {
-                continue;
-            }
-            if (skepNode != null) {
-                volumes.put(name, VolumeLocations.with(volume, skepNode, VolumeLocation.State.CURRENT));
-            }
-            if (service.isReplicated()) {
-                replicatedVolumes.add(name);
-                if (!node.isActive()) {
-                    findings.refuse(
-                            "service " + service.name() + " has its data on node " + node.hostname()
-                                    + ", whose availability is " + node.availability(),
-                            "run \"docker node update --availability active " + node.hostname() + "\"");
-                }
+            needsNode |= VolumeLocations.isTracked(volume);
+            if (VolumeLocations.isTracked(volume) && skepNode != null) {
+                volumes.put(name, VolumeLocations.with(volume, copyOn(skepNode)));
             }
         }
+        if (skepNode != null) {
+            tasks.add(MigratedTask.newBuilder()
+                    .setService(service.name())
+                    .setSlot(service.isReplicated() ? slot : 0)
+                    .setNodeId(skepNode.getId())
+                    .build());
+        }
+        if (needsNode && service.isReplicated() && !node.isActive()) {
+            findings.refuse(
+                    "service " + service.name() + " has its data on node " + node.hostname()
+                            + ", whose availability is " + node.availability(),
+                    "run \"docker node update --availability active " + node.hostname() + "\"");
+        }
+    }
+
+    /** The leader determines from the tasks which services the copy binds to the node. */
+    private static VolumeLocation copyOn(Node node) {
+        return VolumeLocation.newBuilder()
+                .setNodeId(node.getId())
+                .setHostname(node.getDescription().getHostname())
+                .setPerNode(true)
+                .build();
     }
 
     private Optional<JsonValue> findOnEngine(Node skepNode, String name) {
@@ -123,16 +138,8 @@ final class VolumePlanner {
                 .build();
     }
 
-    void warnAboutSharedNames() {
-        for (String name : replicatedVolumes) {
-            List<String> hostnames = volumes.get(name).getLocationsList().stream()
-                    .map(VolumeLocations::nodeName)
-                    .toList();
-            if (hostnames.size() > 1) {
-                findings.warn("volume " + name + " has separate data on " + String.join(", ", hostnames)
-                        + "; only placement constraints keep each task on its node");
-            }
-        }
+    List<MigratedTask> tasks() {
+        return List.copyOf(tasks);
     }
 
     List<Volume> volumes() {

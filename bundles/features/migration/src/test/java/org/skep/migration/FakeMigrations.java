@@ -41,6 +41,7 @@ final class FakeMigrations {
     final List<Object> stoppedContainers = new ArrayList<>();
 
     MigrationObjects created = MigrationObjects.getDefaultInstance();
+    final List<String> removedVolumes = new ArrayList<>();
     boolean tasksFail;
 
     private final FakeControl control;
@@ -100,6 +101,7 @@ final class FakeMigrations {
             control.tasks.removeIf(task -> task.getServiceId().equals(name));
             control.services.removeIf(service -> service.getId().equals(name));
         }
+        removedVolumes.addAll(write.getRemoveVolumesList());
         control.volumes.removeIf(volume -> write.getRemoveVolumesList().contains(Names.of(volume)));
         if (write.hasCreate()) {
             create(write.getCreate());

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.SkepException;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.ConfigSpec;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.Node;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
@@ -310,6 +311,24 @@ class SwarmMigrateTest {
 
         assertThat(fixture.session.stderr()).contains("container late on node host1 is a task of swarm mode");
         assertThat(fixture.swarmMode.departed).isEmpty();
+    }
+
+    @Test
+    void sendsTheNodesOfTasksWithMountsAndRemovesTheirRecords() {
+        fixture.swarmMode.createService("""
+                {"Name": "files", "Mode": {"Replicated": {"Replicas": 1}},
+                 "TaskTemplate": {"Placement": {"Constraints": ["node.id==n1"]}, "ContainerSpec": {"Image": "web:1",
+                   "Mounts": [{"Type": "bind", "Source": "/srv/files", "Target": "/files"}]}}}
+                """);
+
+        fixture.run("--force");
+        assertThat(fixture.leader.created.getTasksList())
+                .extracting(task -> task.getService() + "." + task.getSlot() + " " + task.getNodeId())
+                .containsExactlyInAnyOrder(
+                        "files.1 " + FakeMigrations.PREFIX + "n1", "shop_db.1 " + FakeMigrations.PREFIX + "n2");
+
+        fixture.run("--rollback", "--force");
+        assertThat(fixture.leader.removedVolumes).containsExactlyInAnyOrder("shop_data", HostPaths.id("/srv/files"));
     }
 
     @Test

@@ -136,7 +136,11 @@ final class MigrationWriter {
         for (String name : request.getRemoveVolumesList()) {
             tx.volumes().named(name).ifPresent(volume -> {
                 VolumeLease.requireIdle(volume);
-                tx.delete(Kind.VOLUME, volume.getId());
+                if (volume.hasHostPath()) {
+                    new MigratedSources(tx).removePath(volume);
+                } else {
+                    tx.delete(Kind.VOLUME, volume.getId());
+                }
             });
         }
     }
@@ -158,6 +162,7 @@ final class MigrationWriter {
         for (ServiceSpec spec : objects.getServicesList()) {
             attempt("service", spec.getAnnotations().getName(), () -> createService(tx, spec));
         }
+        new MigratedSources(tx).record(objects.getTasksList());
         for (String stack : stacks(objects.getServicesList().stream())) {
             attempt("stack", stack, () -> recordRevision(tx, stack));
         }

@@ -5,6 +5,7 @@ import static org.skep.control.server.ManagerFixture.assertRefused;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.network.PredefinedNetworks;
@@ -19,6 +20,8 @@ import org.skep.protocol.Cluster;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Driver;
 import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.GlobalService;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.IPAMConfig;
 import org.skep.protocol.IPAMOptions;
 import org.skep.protocol.Mount;
@@ -42,6 +45,10 @@ import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.stacks.MigratedSpecs;
 import org.skep.stacks.StackOperations;
+import org.skep.store.View;
+import org.skep.store.volume.DataNode;
+import org.skep.store.volume.SourceGroup;
+import org.skep.store.volume.VolumeUse;
 
 /** Tests the leader's part of a migration, and a deploy of the Compose file afterwards. */
 class MigrationOperationsTest {
@@ -168,6 +175,102 @@ class MigrationOperationsTest {
         assertThat(node.getAvailability()).isEqualTo(NodeSpec.Availability.PAUSE);
         assertThat(stacks.history("shop")).hasSize(1);
         assertThat(migrations.journal().getJournal()).isEqualTo(JOURNAL);
+    }
+
+    private static ServiceSpec.Builder mounting(String name, Mount.Type type, String source) {
+        ServiceSpec.Builder spec = ManagerFixture.spec(name).toBuilder();
+        spec.getTaskBuilder()
+                .getContainerBuilder()
+                .addMountsBuilder()
+                .setType(type)
+                .setSource(source)
+                .setTarget("/d");
+        return spec;
+    }
+
+    /** Adds a service whose tasks ran on the hosts. */
+    private static void add(MigrationObjects.Builder objects, ServiceSpec.Builder spec, String... hosts) {
+        if (!spec.hasGlobal()) {
+            spec.getReplicatedBuilder().setReplicas(hosts.length);
+        }
+        objects.addServices(spec);
+        for (int i = 0; i < hosts.length; i++) {
+            objects.addTasksBuilder()
+                    .setService(spec.getAnnotations().getName())
+                    .setSlot(spec.hasGlobal() ? 0 : i + 1)
+                    .setNodeId(hosts[i]);
+        }
+    }
+
+    private MigrationWrite.Builder writeWithTasks() {
+        List.of("a", "b").forEach(host -> manager.givenNode(host, host));
+        MigrationObjects.Builder objects = MigrationObjects.newBuilder();
+        add(objects, mounting("db1", Mount.Type.BIND, "/srv/db"), "b");
+        add(objects, mounting("db2", Mount.Type.BIND, "/srv/db"), "a");
+        add(objects, mounting("web", Mount.Type.VOLUME, "cache"), "a", "b", "a");
+        add(
+                objects,
+                mounting("agent", Mount.Type.BIND, "/srv/agent").setGlobal(GlobalService.getDefaultInstance()),
+                "a",
+                "b");
+        Volume.Builder cache = objects.addVolumesBuilder();
+        cache.getSpecBuilder().getAnnotationsBuilder().setName("cache");
+        List.of("a", "b")
+                .forEach(host -> cache.addLocationsBuilder().setNodeId(host).setPerNode(true));
+        return nextWrite().setCreate(objects);
+    }
+
+    /** Returns each location as its node, and its services with their slots. */
+    private List<String> locations(String name) {
+        return manager.store.view().volumes().named(name).orElseThrow().getLocationsList().stream()
+                .map(location -> location.getNodeId()
+                        + (location.getPerNode() ? " copy" : "")
+                        + location.getServicesMap().entrySet().stream()
+                                .map(entry ->
+                                        " " + entry.getKey() + entry.getValue().getNumbersList())
+                                .collect(Collectors.joining()))
+                .sorted()
+                .toList();
+    }
+
+    @Test
+    void cutOverRecordsTheNodesOfTasks() {
+        migrations.write(writeWithTasks().build());
+
+        assertThat(locations(HostPaths.id("/srv/db"))).containsExactly("a db2[]", "b db1[]");
+        assertThat(locations("cache")).containsExactly("a web[1, 3]", "b web[2]");
+        assertThat(locations(HostPaths.id("/srv/agent"))).containsExactly("a copy", "b copy");
+        View view = manager.store.view();
+        assertThat(view.tasks().all()).isEmpty();
+        assertThat(new SourceGroup(view)
+                        .findNode(VolumeUse.sampleTask(
+                                view.services().named("db1").orElseThrow(), 1)))
+                .isInstanceOfSatisfying(DataNode.Recorded.class, recorded -> assertThat(recorded.locations())
+                        .extracting(VolumeLocation::getNodeId)
+                        .containsExactly("b"));
+    }
+
+    @Test
+    void dryRunRecordsNoNode() {
+        MigrationWrite.Builder write = writeWithTasks().setDryRun(true);
+        // The check of these copies requires running nodes.
+        write.getCreateBuilder().getVolumesBuilder(0).clearLocations();
+
+        assertThat(migrations.write(write.build())).isEmpty();
+        assertThat(manager.store.view().volumes().all()).isEmpty();
+    }
+
+    @Test
+    void rollbackKeepsOnlyTheRecordsOfOtherServices() {
+        migrations.write(writeWithTasks().build());
+
+        migrations.write(nextWrite()
+                .addAllRemoveServices(List.of("db1", "web", "agent"))
+                .addAllRemoveVolumes(List.of("cache", HostPaths.id("/srv/db"), HostPaths.id("/srv/agent")))
+                .build());
+
+        assertThat(manager.store.view().volumes().all()).hasSize(1);
+        assertThat(locations(HostPaths.id("/srv/db"))).containsExactly("a db2[]", "b copy");
     }
 
     @Test
