@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
+import org.skep.protocol.volume.DataRow;
 import org.skep.shell.budget.ResponseBudget;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
@@ -76,6 +78,24 @@ class StackCommandsTest {
         spec.getAnnotationsBuilder().putLabels(Stacks.IMAGE_LABEL, image);
         spec.getTaskBuilder().getContainerBuilder().setImage(image);
         return spec.build();
+    }
+
+    @Test
+    void printsTheDataRowsOnlyIfTheyAreNew() throws IOException {
+        given("compose.yaml", "services: {db: {image: postgres}}");
+        DataRow row = DataRow.newBuilder()
+                .setService("shop_db")
+                .setSource("shop_data")
+                .build();
+        Iterator<List<DataRow>> tables = List.<List<DataRow>>of(List.of(), List.of(row), List.of(row), List.of(row))
+                .iterator();
+        control.dataRows = request -> request.getStack().equals("shop") ? tables.next() : List.of();
+
+        printed(deploy(), "-d", "--resolve-image", "never", "shop");
+        assertThat(session.stderr()).contains("NODE FAILURE", "shop_data");
+
+        printed(deploy(), "-d", "--resolve-image", "never", "shop");
+        assertThat(session.stderr()).containsOnlyOnce("NODE FAILURE");
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -48,6 +49,7 @@ import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
+import org.skep.protocol.volume.DataRow;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeContainers;
@@ -134,6 +136,24 @@ class ComposeCommandsTest {
             @Override
             public void close() {}
         };
+    }
+
+    @Test
+    void printsTheDataRowsOnlyIfTheyAreNew() throws IOException {
+        given("services: {db: {image: postgres}}");
+        DataRow row = DataRow.newBuilder()
+                .setService("shop_db")
+                .setSource("shop_data")
+                .build();
+        Iterator<List<DataRow>> tables = List.<List<DataRow>>of(List.of(), List.of(row), List.of(row), List.of(row))
+                .iterator();
+        control.dataRows = request -> request.getStack().equals("shop") ? tables.next() : List.of();
+
+        printed(up(), "-d");
+        assertThat(session.stderr()).contains("NODE FAILURE", "shop_data");
+
+        printed(up(), "-d");
+        assertThat(session.stderr()).containsOnlyOnce("NODE FAILURE");
     }
 
     @Test
