@@ -121,7 +121,7 @@ class VolumesIT {
     }
 
     @Test
-    void taskStaysWithItsBindDirectoryUntilAnotherNodeHasCopy() {
+    void taskStaysWithItsBindDirectoryUntilTheUserChoosesACopy() {
         Path directory = manager.home().resolve("bound");
         hosts.all().forEach(host -> host.run("sh", "-c", "mkdir -p $0 && mount -t tmpfs own $0", directory.toString())
                 .expectSuccess());
@@ -138,6 +138,8 @@ class VolumesIT {
             assertThat(inTask("app", "cat /d/f")).isEqualTo("rows");
 
             second.run("sh", "-c", write, data).expectSuccess();
+            manager.skep("node drain --wait host2").expect(1);
+            swarm.skep("volume update " + data + " --use-node host3");
             swarm.skep("node drain --wait host2");
         } finally {
             swarm.skep("node update --availability active host2");

@@ -52,11 +52,16 @@ public final class HostPaths {
                 .map(HostPaths::normalize);
     }
 
-    /** Returns whether a source is missing, or is empty and is not the directory that a task has used. */
+    /**
+     * Returns whether a source is missing, its file system is not mounted, or it is empty and is not the directory that a
+     * task has used.
+     */
     public static boolean hasDisappeared(SourceDirectory used, HostPathState state, SourceDirectory found) {
         return state == HostPathState.PATH_MISSING
+                || isUnmounted(used, found)
                 || state == HostPathState.PATH_EMPTY
-                        && (differ(used.getInode(), found.getInode()) || isUnmounted(used, found));
+                        && (differ(used.getInode(), found.getInode())
+                                || differ(used.getMountPoint(), found.getMountPoint()));
     }
 
     /** Returns whether the source has disappeared from a file system that is still mounted. */
@@ -64,9 +69,10 @@ public final class HostPaths {
         return hasDisappeared(used, state, found) && !isUnmounted(used, found);
     }
 
-    /** Device numbers can change at a boot, so the mount point identifies the file system. */
-    public static boolean isUnmounted(SourceDirectory used, SourceDirectory found) {
-        return differ(used.getMountPoint(), found.getMountPoint());
+    /** Compares mount points, because device numbers can change at a boot. Data may move to a newly mounted disk. */
+    private static boolean isUnmounted(SourceDirectory used, SourceDirectory found) {
+        return differ(used.getMountPoint(), found.getMountPoint())
+                && used.getMountPoint().startsWith(found.getMountPoint().replaceFirst("/?$", "/"));
     }
 
     private static boolean differ(String used, String found) {
@@ -76,7 +82,7 @@ public final class HostPaths {
     /** @param arguments select the source in {@code volume update} */
     public static String disappearanceAdvice(String arguments, SourceDirectory used, SourceDirectory found) {
         return (isUnmounted(used, found) ? "mount the file system at " + used.getMountPoint() : "put the data back")
-                + "; if another node has the data, run \"volume update " + arguments
+                + "; to use the files that a node has, run \"volume update " + arguments
                 + " --use-node NODE\"; to start without the data, use --start-empty instead";
     }
 }

@@ -5,6 +5,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Host;
 
 /** A generated Compose file whose services share sources, and the directories that the hosts have before the deploy. */
@@ -28,11 +30,14 @@ final class DataTableFile {
     }
 
     private String service(String name, Dice dice) {
-        Set<String> sources = new TreeSet<>(List.of(dice.pick(SOURCES), dice.pick(SOURCES)));
+        Set<String> sources = Stream.generate(() -> dice.pick(SOURCES))
+                .limit(dice.between(0, 2))
+                .collect(Collectors.toCollection(TreeSet::new));
         used.addAll(sources);
-        return "  %s: {image: 'app:good', volumes: [%s], deploy: {%s, placement: {constraints: [%s]}, update_config: {order: %s}, labels: [%s]}}\n"
+        return "  %s: {image: '%s:good', volumes: [%s], deploy: {%s, placement: {constraints: [%s]}, update_config: {order: %s}, labels: [%s]}}\n"
                 .formatted(
                         name,
+                        dice.uses("volumes of images") ? Container.IMAGE_WITH_VOLUME : "app",
                         sources.stream()
                                 .map(source -> "'" + source + ":/at/" + SOURCES.indexOf(source)
                                         + (source.endsWith(".conf") || dice.uses("readers") ? ":ro'" : "'"))

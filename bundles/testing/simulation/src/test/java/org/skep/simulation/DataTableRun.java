@@ -99,7 +99,9 @@ final class DataTableRun implements DataObserver {
                 world.time.advance(20);
             }
             default ->
-                world.run("volume update " + dice.pick(List.copyOf(file.used)).replaceFirst("^(?!/)", "app_")
+                world.run("volume update "
+                        + dice.pick(file.used.isEmpty() ? DataTableFile.SOURCES : List.copyOf(file.used))
+                                .replaceFirst("^(?!/)", "app_")
                         + " --relocate " + dice.oneOf("wait", "empty"));
         }
     }
@@ -123,7 +125,7 @@ final class DataTableRun implements DataObserver {
         List<Before> all = new ArrayList<>();
         for (Container container :
                 world.hosts.stream().flatMap(host -> host.working().stream()).toList()) {
-            for (TaskMount mount : container.task.container().mounts()) {
+            for (TaskMount mount : container.mounts()) {
                 Optional<DataRow> row = rows.stream()
                         .filter(each -> each.getService().equals(container.service())
                                 && each.getTarget().equals(mount.target()))
@@ -199,6 +201,7 @@ final class DataTableRun implements DataObserver {
         deploy();
         // The file sets the number of replicas back, so only the data on one node has a known successor.
         all.stream()
+                .filter(before -> before.row().getType() != DataRow.Type.ANONYMOUS)
                 .filter(before -> !before.row().getSeparate()
                         && !mayStartEmpty(before)
                         && before.row().getUpdate() != Result.WAITS)
@@ -241,7 +244,7 @@ final class DataTableRun implements DataObserver {
                                         .contains(before.container().task.id()))
                                 .isPresent();
                 };
-        covered.add(operation + " " + promised);
+        covered.addAll(List.of(operation + " " + promised, before.row().getType() + " " + promised));
         world.require(
                 isTrue,
                 "the table is true",

@@ -14,6 +14,7 @@ class DataTableTest {
         DataTableRun.SEEDS.check(80).ifPresent(covered -> assertThat(covered)
                 .containsAll(DataTableFile.SOURCES)
                 .contains("update KEEPS", "update TWO_WRITERS", "redeploy", "reboot WAITS")
+                .contains("ANONYMOUS KEEPS", "ANONYMOUS STARTS_EMPTY", "ANONYMOUS WAITS")
                 .contains("drain MOVES", "drain BLOCKS", "drain WAITS", "drain STARTS_EMPTY", "drain KEEPS")
                 .contains("failure WAITS", "failure STARTS_EMPTY", "failure KEEPS"));
     }

@@ -23,7 +23,7 @@ record Seeds(int stepCount, Run run) {
     Report run(long seed) throws IOException {
         try {
             return run.apply(seed, steps(seed));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | AssertionError e) {
             throw new AssertionError("seed " + seed, e);
         }
     }

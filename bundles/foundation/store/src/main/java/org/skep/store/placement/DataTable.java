@@ -266,7 +266,7 @@ public final class DataTable {
 
     private List<String> taskNodes(Task task) {
         return stored.tasks().ofService(task.getServiceId()).stream()
-                .filter(VolumeUse::isActive)
+                .filter(other -> VolumeUse.isActive(other) && VolumeUse.isLive(other))
                 .flatMap(other -> stored.nodes().get(other.getNodeId()).stream())
                 .map(Names::of)
                 .distinct()

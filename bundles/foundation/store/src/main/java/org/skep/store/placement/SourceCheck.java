@@ -159,7 +159,8 @@ public record SourceCheck(View view, MountSearch search, Task task) {
         return HostPathSurvey.use(task, volume).getProvided()
                 || Sources.storage(task, volume) != HostPathUse.Storage.LOCAL && isUsed(volume)
                 || source.kind() == MountKind.NO_DATA
-                        && !VolumeLocations.records(volume).isEmpty();
+                        && VolumeLocations.records(volume).stream()
+                                .anyMatch(record -> record.containsServices(Sources.serviceName(task)));
     }
 
     private static boolean isUsed(Volume volume) {

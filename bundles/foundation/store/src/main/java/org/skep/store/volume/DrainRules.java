@@ -1,6 +1,7 @@
 package org.skep.store.volume;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -42,7 +43,7 @@ public record DrainRules(View view) {
                 .filter(any -> movesData(task, nodeId))
                 .flatMap(volume -> use.movingTogether(volume, nodeId).stream())
                 .flatMap(volume -> findMoveObstacle(volume, nodeId).stream())
-                .findFirst();
+                .min(Comparator.naturalOrder());
     }
 
     private Optional<String> findMoveObstacle(Volume volume, String nodeId) {

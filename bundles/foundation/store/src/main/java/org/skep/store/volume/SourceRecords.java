@@ -84,7 +84,9 @@ public record SourceRecords(Transaction tx) {
         VolumeLocation.Builder location = location(volume, node);
         Optional.ofNullable(
                         task.getStatus().getDirectoriesMap().get(source.mount().getTarget()))
-                .filter(any -> isWanted || !location.hasDirectory())
+                // A task that may start on an unmounted disk must not end the protection of other services.
+                .filter(any -> !location.hasDirectory()
+                        || isWanted && !(source.mayStartEmpty() && isProtected(source.volume())))
                 .ifPresent(location::setDirectory);
         if (task.getStatus().getState() == TaskState.RUNNING && !location.hasDirectory()) {
             location.setDirectory(SourceDirectory.getDefaultInstance());
@@ -104,6 +106,13 @@ public record SourceRecords(Transaction tx) {
             }
         }
         return VolumeLocations.with(withoutAssignment(volume, node.getId()), location.build());
+    }
+
+    private boolean isProtected(Volume volume) {
+        return new VolumeUse(tx).users(volume).anyMatch(user -> new Sources(tx)
+                .find(user.task(), user.mount())
+                .filter(source -> !source.mayStartEmpty())
+                .isPresent());
     }
 
     /** Returns whether replicas of the task's service use the source on another node. */

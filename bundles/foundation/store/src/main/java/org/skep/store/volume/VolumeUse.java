@@ -301,12 +301,16 @@ public record VolumeUse(View view) {
     public List<Volume> movingTogether(Volume volume, String nodeId) {
         List<Volume> group = new ArrayList<>(List.of(volume));
         for (int i = 0; i < group.size(); i++) {
-            // A stopped service must also find all its volumes on one node.
-            Stream.concat(
-                            tasks(group.get(i)).stream().filter(VolumeUse::isActive),
-                            users(group.get(i)).map(User::task))
-                    .flatMap(task -> neededVolumes(task, nodeId).stream()
-                            .filter(other -> !task.getId().isEmpty() || VolumeLocations.isTracked(other)))
+            Volume member = group.get(i);
+            // A stopped service must also find all its volumes on one node, but its host paths block no move.
+            Stream<Volume> ofStopped = users(member)
+                    .map(user -> neededVolumes(user.task(), nodeId))
+                    .filter(needed -> needed.contains(member) && VolumeLocations.isTracked(member))
+                    .flatMap(needed -> needed.stream().filter(VolumeLocations::isTracked));
+            Stream<Volume> ofActive = tasks(member).stream()
+                    .filter(VolumeUse::isActive)
+                    .flatMap(task -> neededVolumes(task, nodeId).stream());
+            Stream.concat(ofActive, ofStopped)
                     .filter(other -> !group.contains(other))
                     .distinct()
                     .toList()

@@ -164,7 +164,7 @@ public final class DrainMoves {
                 .setError(last.getError());
         Optional<String> obstacle = findVersionObstacle(source, view).or(() -> tasks.stream()
                 .flatMap(task -> new DrainRules(view).findMoveObstacle(task, source.getId()).stream())
-                .findFirst());
+                .min(Comparator.naturalOrder()));
         List<SourceCheck> checks = new ArrayList<>();
         for (Task task : tasks) {
             searches.find(task, view.nodes().all(), obstacle.isEmpty() ? SourceCheck.names(view, task) : Set.of())
@@ -178,7 +178,7 @@ public final class DrainMoves {
         Function<PlacementNode, Optional<String>> missingSource = node -> checks.stream()
                 .flatMap(check -> check.findProblems(List.of(node.nodeId())).values().stream()
                         .map(problem -> check.explain(List.of(problem))))
-                .findFirst();
+                .min(Comparator.naturalOrder());
         List<PlacementNode> suitable = obstacle.isEmpty() ? destinations(group, tasks, view) : List.of();
         Optional<PlacementNode> destination = suitable.stream()
                 .filter(node -> missingSource.apply(node).isEmpty())
@@ -191,8 +191,12 @@ public final class DrainMoves {
         String error = obstacle.or(() -> suitable.stream().findFirst().flatMap(missingSource))
                 .orElse("no other node can take the task and its data");
         if (!last.getError().equals(error)) {
+            // The groups of two volumes can overlap, and must not overwrite each other's errors forever.
             write(
-                    group,
+                    group.stream()
+                            .filter(volume -> volume.equals(group.get(0))
+                                    || !DrainRules.hasFailed(volume) && needsMove(volume, source.getId(), view))
+                            .toList(),
                     move.setPhase(VolumeMove.Phase.FAILED)
                             .setError(error)
                             .setFinishedAt(Times.timestamp(now))

@@ -2,10 +2,15 @@ package org.skep.simulation.host;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.skep.api.SkepException;
+import org.skep.api.runtime.AnonymousMount;
+import org.skep.api.runtime.ImageVolumeOptions;
 import org.skep.api.runtime.LogFollower;
 import org.skep.api.runtime.LogOptions;
 import org.skep.api.runtime.LogSink;
@@ -23,12 +28,17 @@ public final class Container implements TaskController {
     /** The argument of a program that ends by itself, as a job or a pre-start step does. */
     public static final String FINITE = "finite";
 
+    /** An image with this name declares an empty {@code VOLUME}. */
+    public static final String IMAGE_WITH_VOLUME = "cache";
+
+    private static final String IMAGE_VOLUME = "/image-volume";
     private static final int WORK_SECONDS = 15;
 
     public final TaskDescription task;
     public final Host host;
 
     private final CompletableFuture<TaskExit> exit = new CompletableFuture<>();
+    private Optional<String> imageVolume = Optional.empty();
     private boolean started;
     private Optional<Instant> healthyAt = Optional.empty();
     private Optional<Instant> stoppedAt = Optional.empty();
@@ -66,6 +76,20 @@ public final class Container implements TaskController {
                 .toList();
     }
 
+    /** Includes the image's volume. */
+    public List<TaskMount> mounts() {
+        return Stream.concat(
+                        task.container().mounts().stream(),
+                        imageVolume.stream()
+                                .map(name -> TaskMount.of(
+                                        new RuntimeVolume(name, "local", Map.of(), Map.of()),
+                                        "",
+                                        IMAGE_VOLUME,
+                                        false,
+                                        true)))
+                .toList();
+    }
+
     public static String source(TaskMount mount) {
         return mount.volume().map(RuntimeVolume::name).orElse(mount.source());
     }
@@ -85,6 +109,21 @@ public final class Container implements TaskController {
 
     public void end(int code) {
         exit.complete(new TaskExit(code, ""));
+    }
+
+    @Override
+    public void prepare(ImageVolumeOptions options) {
+        prepare();
+        if (image().startsWith(IMAGE_WITH_VOLUME + ":")) {
+            imageVolume = Optional.of(options.inherited().getOrDefault(IMAGE_VOLUME, task.id()));
+        }
+    }
+
+    @Override
+    public List<AnonymousMount> anonymousMounts(Set<String> declared) {
+        return imageVolume.stream()
+                .map(name -> new AnonymousMount(IMAGE_VOLUME, name, false))
+                .toList();
     }
 
     @Override
@@ -122,7 +161,7 @@ public final class Container implements TaskController {
         }
         started = true;
         host.observer.started(this);
-        task.container().mounts().forEach(mount -> host.dataObserver.mounted(this, mount, host.open(source(mount))));
+        mounts().forEach(mount -> host.dataObserver.mounted(this, mount, host.open(source(mount))));
         if (behaves("brief")) {
             host.time.after(1, () -> {
                 host.observer.crashed(this);

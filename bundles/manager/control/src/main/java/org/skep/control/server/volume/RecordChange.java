@@ -46,7 +46,10 @@ record RecordChange(View view, Optional<Service> service) {
         Volume changed = leave(volume);
         for (Task task : running) {
             Optional<VolumeLocation> copy = VolumeLocations.inUseOn(volume, task.getNodeId())
-                    .filter(location -> location.getPerNode() || location.containsServices(Sources.serviceName(task)));
+                    .filter(location -> location.getPerNode()
+                            || location.getServicesOrDefault(Sources.serviceName(task), Slots.getDefaultInstance())
+                                            .getNumbersCount()
+                                    > 0);
             changed = copy.isPresent() ? VolumeLocations.with(changed, copy.get()) : changed;
         }
         // The task must not wait for a search either.
