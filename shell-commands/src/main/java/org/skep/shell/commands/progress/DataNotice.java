@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.command.Column;
 import org.skep.api.command.Session;
-import org.skep.control.status.DataChanges;
+import org.skep.control.DataChanges;
 import org.skep.control.status.DataRowText;
 import org.skep.shell.commands.listing.DataColumns;
 

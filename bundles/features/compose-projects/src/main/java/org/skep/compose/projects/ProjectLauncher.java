@@ -10,7 +10,7 @@ import java.util.Set;
 import org.skep.api.command.Outcome;
 import org.skep.compose.Project;
 import org.skep.compose.Service;
-import org.skep.control.status.DataChanges;
+import org.skep.control.DataChanges;
 import org.skep.control.status.DeploymentTracker;
 import org.skep.control.status.Goal;
 import org.skep.protocol.stack.StackChange;

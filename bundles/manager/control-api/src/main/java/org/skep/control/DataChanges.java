@@ -1,4 +1,4 @@
-package org.skep.control.status;
+package org.skep.control;
 
 import java.util.List;
 import java.util.Optional;
@@ -7,9 +7,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.control.Control;
-import org.skep.control.LeaderStub;
-import org.skep.control.Volumes;
 import org.skep.protocol.control.ListDataRowsRequest;
 import org.skep.protocol.volume.DataRow;
 
