@@ -114,6 +114,11 @@ class StoredStateIT {
                 assertVolumeAndBackupSettings(node, "/dev/null/backups");
                 awaitOutput(node, "task exec db.1 cat records/rows", "first record");
                 awaitOutput(node, "task exec ledger.1 cat ledger/rows", "first entry");
+                assertThat(outputOf(node, "volume", "data", "--format", "{{.Source}} {{.Node}}", "ledger"))
+                        .isEqualTo(STORED_BINDS.resolve("ledger") + " " + outputOf(node, "node", "ls", "--format", "{{.Hostname}}"));
+                // The directory of the removed service has a record too.
+                node.skep("volume", "update", "--relocate", "wait", STORED_BINDS.resolve("imports").toString())
+                        .expectSuccess();
             }
 
             node.skep("service", "update", "--quiet", "--update-monitor=100ms", "--env-add", "GREETING=again", "worker")

@@ -29,7 +29,10 @@ class PreviousReleaseIT {
         ReleaseUpgrade release = new ReleaseUpgrade(hosts.all(), new Distribution(Path.of(RELEASE)));
         SwarmFixture swarm = release.swarm();
         swarm.skep("service create --detach --name work --mode global any sleep 90024");
+        swarm.skep("service create --detach --name db --mount src=data,dst=/data --mount type=bind,dst=/files,src="
+                + hosts.get(1).home() + " any sleep 90025");
         Set<String> tasks = swarm.awaitRunning("work", 3);
+        Set<String> withData = swarm.awaitRunning("db", 1);
 
         try (ConfigWriters writers = new ConfigWriters("release", swarm.managers(), Duration.ofMillis(500))) {
             release.upgradeHalfwayAndRollBack();
@@ -43,5 +46,6 @@ class PreviousReleaseIT {
         }
 
         assertThat(swarm.awaitRunning("work", 3)).isEqualTo(tasks);
+        assertThat(swarm.awaitRunning("db", 1)).isEqualTo(withData);
     }
 }

@@ -1,0 +1,246 @@
+package org.skep.itests.cluster;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import java.util.stream.Collectors;
+import org.skep.itests.Distribution;
+import java.util.stream.IntStream;
+import java.util.List;
+import org.skep.itests.LongTest;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Requires;
+import org.skep.itests.ProcessRunner.Result;
+import java.util.stream.Stream;
+import org.skep.itests.cluster.support.SwarmFixture;
+import org.junit.jupiter.api.Test;
+import org.skep.itests.hosts.VirtualHost;
+import org.skep.itests.hosts.VirtualHosts;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Requirement.POSTGRESQL;
+import static org.skep.api.testing.Requirement.RESTIC;
+import static org.skep.api.testing.Requirement.RSYNC;
+import static org.skep.itests.cluster.support.SwarmFixture.eventually;
+
+/** The rules for sources on real engines, with PostgreSQL. Each host mounts its own disk at one path. */
+@LongTest
+@Requires({POSTGRESQL, RSYNC, RESTIC})
+class SourcesIT {
+    @RegisterExtension
+    static final VirtualHosts hosts = VirtualHosts.of(3).withEngines();
+
+    private static final String DATABASE = """
+            image: 'postgres:17', secrets: [password],
+                environment: {POSTGRES_USER: test, POSTGRES_PASSWORD_FILE: /run/secrets/password}\
+            """;
+    private static final String IDLE = "image: busybox, command: sleep 9999, stop_grace_period: 0s";
+    private static final String ON_WORKER = "placement: {constraints: [node.role==worker]}";
+
+    private static SwarmFixture swarm;
+
+    private final VirtualHost manager = hosts.get(1);
+
+    @BeforeAll
+    static void createSwarm() {
+        String script = Distribution.sources()
+                .resolve("itests/src/test/resources/org/skep/itests/cluster/shop-images")
+                .toString();
+        for (VirtualHost host : hosts.all()) {
+            host.skepd().options("--runtime", "docker");
+            host.run("sh", script, "postgres").expectSuccess();
+            mountDisk(host);
+        }
+        swarm = SwarmFixture.of(List.of(hosts.get(1)), List.of(hosts.get(2), hosts.get(3)));
+        swarm.createSecret("password", "hunter2");
+    }
+
+    @AfterEach
+    void removeServices() {
+        hosts.restoreAll();
+        hosts.all().forEach(SourcesIT::mountDisk);
+        swarm.awaitHealthy();
+        hosts.all().forEach(host -> swarm.skep("node update --availability active " + host.name()));
+        swarm.removeAllServices();
+    }
+
+    @Test
+    void databaseWaitsForItsDisk() {
+        String path = disk() + "/unmounted";
+        deploy("boot", "db: {" + DATABASE + ", volumes: ['" + path + ":/var/lib/postgresql/data'], deploy: {" + ON_WORKER + "}}");
+        insertRow("boot_db");
+        VirtualHost host = hostOf("boot_db");
+
+        host.powerOff();
+        hosts.restoreAll();
+
+        awaitOutput("service explain boot_db", path + " has disappeared on node " + host.name());
+        host.run("test", "!", "-e", path).expectSuccess();
+        mountDisk(host);
+        awaitRow("boot_db");
+    }
+
+    @Test
+    void directoryOnAnotherHostIsNotACopy() {
+        String path = disk() + "/everywhere";
+        hosts.all().forEach(host -> host.run("mkdir", path).expectSuccess());
+        String table = deploy(
+                "copy", "db: {" + DATABASE + ", volumes: ['" + path + ":/var/lib/postgresql/data'], deploy: {" + ON_WORKER + "}}");
+        assertThat(table).containsPattern("keeps data +blocks +waits");
+        insertRow("copy_db");
+        VirtualHost host = hostOf("copy_db");
+        VirtualHost other = otherWorker(host);
+
+        assertThat(manager.skep("node drain --wait " + host.name()).expect(1).err()).contains(path, "--use-node");
+        other.run("touch", path + "/old").expectSuccess();
+        host.powerOff();
+        awaitOutput("service explain copy_db", "which is down");
+
+        other.run("cp", "-aT", host.home().resolve("own-disk/everywhere").toString(), path).expectSuccess();
+        swarm.skep("volume update " + path + " --use-node " + other.name());
+        awaitRow("copy_db");
+    }
+
+    @Test
+    void volumeOfTheImageBelowASourceSurvivesUpdatesDrainsAndRestores() {
+        deploy("nested", "db: {" + DATABASE + ", volumes: ['data:/var/lib/postgresql'], deploy: {" + ON_WORKER + "}}");
+        insertRow("nested_db");
+
+        swarm.skep("service update -q --env-add A=1 nested_db");
+        awaitRow("nested_db");
+        VirtualHost first = hostOf("nested_db");
+        swarm.skep("node drain --wait " + first.name());
+        awaitRow("nested_db");
+
+        swarm.skep("node update --availability active " + first.name());
+        swarm.skep("backup-target create local --password-secret password --repository " + manager.home().resolve("repository"));
+        swarm.skep("volume backup nested_data --target local --mode stop");
+        awaitRow("nested_db");
+        sql("nested_db", "delete from rows").expectSuccess();
+        swarm.skep("volume restore -f nested_data");
+        awaitRow("nested_db");
+    }
+
+    @Test
+    void databaseWithoutAMountKeepsItsDataOnlyInAnUpdate() {
+        assertThat(deploy("anonymous", "db: {" + DATABASE + ", deploy: {" + ON_WORKER + "}}"))
+                .containsPattern("anonymous at /var/lib/postgresql/data.*keeps data +starts empty +starts empty");
+        insertRow("anonymous_db");
+
+        swarm.skep("service update -q --env-add A=1 anonymous_db");
+        awaitRow("anonymous_db");
+        hostOf("anonymous_db").powerOff();
+
+        eventually("the database is empty", () -> sql("anonymous_db", "select id from rows").err().contains("\"rows\" does not exist"));
+    }
+
+    @Test
+    void servicesThatShareASourceAndAddedReplicasRunOnOneNode() {
+        String path = disk() + "/shared";
+        deploy("group", """
+                app: {%1$s, volumes: ['data:/d']}
+                  worker: {%1$s, volumes: ['data:/d', '%2$s:/p'], deploy: {placement: {constraints: [node.hostname==host3]}}}
+                  reader: {%1$s, volumes: ['%2$s:/p:ro']}""".formatted(IDLE, path));
+        swarm.skep("service scale group_app=3");
+
+        assertThat(Stream.of("app", "worker", "reader").flatMap(name -> nodesOf("group_" + name).stream()))
+                .hasSize(5)
+                .containsOnly("host3");
+    }
+
+    @Test
+    void replicasWithLogsSpreadAndFailOver() {
+        String path = disk() + "/log";
+        hosts.all().forEach(host -> host.run("mkdir", path).expectSuccess());
+        deploy("logs", "web: {" + IDLE + ", volumes: ['" + path + ":/log'], deploy: {replicas: 3}}");
+        assertThat(nodesOf("logs_web")).containsExactlyInAnyOrder("host1", "host2", "host3");
+
+        hosts.get(2).powerOff();
+
+        swarm.awaitRunning("logs_web", 3, hosts.get(2));
+    }
+
+    @Test
+    void replicasRunWhereTheirFileIs() {
+        String path = disk() + "/app.conf";
+        hosts.get(2).run("touch", path).expectSuccess();
+
+        deploy("file", "web: {" + IDLE + ", volumes: ['" + path + ":/app.conf:ro'], deploy: {replicas: 3}}");
+
+        assertThat(nodesOf("file_web")).hasSize(3).containsOnly("host2");
+        Stream.of(1, 3).forEach(number -> hosts.get(number).run("test", "!", "-e", path).expectSuccess());
+    }
+
+    @Test
+    void membersOfAClusterHaveTheirOwnRecords() {
+        deploy("cluster", IntStream.rangeClosed(1, 3)
+                .mapToObj(number -> "db%d: {%s, volumes: ['%s/member:/var/lib/postgresql/data'], deploy: {placement: {constraints: [node.hostname==host%1$d]}}}"
+                        .formatted(number, DATABASE, disk()))
+                .collect(Collectors.joining("\n  ")));
+
+        assertThat(swarm.skep("volume data --stack cluster"))
+                .containsPattern("(?s)cluster_db1 +\\S+ +host1 .*cluster_db2 +\\S+ +host2 .*cluster_db3 +\\S+ +host3 ");
+        assertThat(swarm.skep("volume ls -q")).doesNotContain("member", "path-");
+    }
+
+    @Test
+    void startFirstIsReportedAsTwoWriters() {
+        assertThat(deploy("order", "app: {" + IDLE + ", volumes: ['data:/d'], deploy: {update_config: {order: start-first}}}"))
+                .contains("two writers", "stop-first");
+        List<String> before = nodesOf("order_app");
+
+        swarm.skep("service update -q --force order_app");
+
+        assertThat(nodesOf("order_app")).isEqualTo(before);
+    }
+
+    private static String disk() {
+        return hosts.get(1).home().resolve("mount-point").toString();
+    }
+
+    private static void mountDisk(VirtualHost host) {
+        host.run(
+                        "sh",
+                        "-c",
+                        "mkdir -p $0 $1 && { mountpoint -q $1 || mount --bind $0 $1; }",
+                        host.home().resolve("own-disk").toString(),
+                        disk())
+                .expectSuccess();
+    }
+
+    /** Returns the standard error of the deploy. */
+    private String deploy(String stack, String services) {
+        Result result = manager.skepd().shell().run(
+                "stack deploy --resolve-image never -c - " + stack,
+                "services:\n  " + services + "\nvolumes: {data: {}}\nsecrets: {password: {external: true}}\n",
+                SwarmFixture.TIMEOUT);
+        result.expectSuccess();
+        return result.err();
+    }
+
+    private Result sql(String service, String statement) {
+        return manager.skep("task exec " + service + ".1 env PGPASSWORD=hunter2 psql -XAt -h /tmp -U test -c '" + statement + "'");
+    }
+
+    private void insertRow(String service) {
+        eventually("the database accepts a row", () -> sql(service, "create table rows as select 42 as id").status() == 0);
+    }
+
+    private void awaitRow(String service) {
+        eventually("the database has its row", () -> sql(service, "select id from rows").out().strip().equals("42"));
+    }
+
+    private static List<String> nodesOf(String service) {
+        return swarm.skep("service ps -f desired-state=running --format {{.Node}} " + service).lines().toList();
+    }
+
+    private static VirtualHost hostOf(String service) {
+        return swarm.host(nodesOf(service).get(0));
+    }
+
+    private static VirtualHost otherWorker(VirtualHost host) {
+        return hosts.get(host.number() == 2 ? 3 : 2);
+    }
+
+    private static void awaitOutput(String command, String expected) {
+        eventually(command + " prints " + expected, () -> swarm.skep(command).contains(expected));
+    }
+}
