@@ -115,9 +115,14 @@ class StoredStateIT {
                 awaitOutput(node, "task exec db.1 cat records/rows", "first record");
                 awaitOutput(node, "task exec ledger.1 cat ledger/rows", "first entry");
                 assertThat(outputOf(node, "volume", "data", "--format", "{{.Source}} {{.Node}}", "ledger"))
-                        .isEqualTo(STORED_BINDS.resolve("ledger") + " " + outputOf(node, "node", "ls", "--format", "{{.Hostname}}"));
+                        .isEqualTo(STORED_BINDS.resolve("ledger") + " stored");
                 // The directory of the removed service has a record too.
-                node.skep("volume", "update", "--relocate", "wait", STORED_BINDS.resolve("imports").toString())
+                node.skep(
+                                "volume",
+                                "update",
+                                "--relocate",
+                                "wait",
+                                STORED_BINDS.resolve("imports").toString())
                         .expectSuccess();
             }
 

@@ -1,25 +1,28 @@
 package org.skep.itests.cluster;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.stream.Collectors;
-import org.skep.itests.Distribution;
-import java.util.stream.IntStream;
-import java.util.List;
-import org.skep.itests.LongTest;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.skep.api.testing.Requires;
-import org.skep.itests.ProcessRunner.Result;
-import java.util.stream.Stream;
-import org.skep.itests.cluster.support.SwarmFixture;
-import org.junit.jupiter.api.Test;
-import org.skep.itests.hosts.VirtualHost;
-import org.skep.itests.hosts.VirtualHosts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.api.testing.Requirement.POSTGRESQL;
 import static org.skep.api.testing.Requirement.RESTIC;
 import static org.skep.api.testing.Requirement.RSYNC;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Requires;
+import org.skep.itests.Distribution;
+import org.skep.itests.LongTest;
+import org.skep.itests.ProcessRunner.Result;
+import org.skep.itests.cluster.support.SwarmFixture;
+import org.skep.itests.hosts.VirtualHost;
+import org.skep.itests.hosts.VirtualHosts;
 
 /** The rules for sources on real engines, with PostgreSQL. Each host mounts its own disk at one path. */
 @LongTest
@@ -34,6 +37,15 @@ class SourcesIT {
             """;
     private static final String IDLE = "image: busybox, command: sleep 9999, stop_grace_period: 0s";
     private static final String ON_WORKER = "placement: {constraints: [node.role==worker]}";
+
+    private static final String ADD_FILE_TO_VOLUME = """
+            root=$(mktemp -d); container=$(docker create postgres:17)
+            docker export $container | tar -C $root -x; docker rm -v $container
+            mkdir -p $root/var/lib/postgresql/data; touch $root/var/lib/postgresql/data/README; chmod 755 $root
+            tar -C $root -c . | docker import -c "ENV $(docker inspect -f '{{join .Config.Env " "}}' postgres:17)" \\
+                -c 'VOLUME /var/lib/postgresql/data' -c 'STOPSIGNAL SIGINT' -c 'CMD ["start-postgres"]' - postgres:filled
+            rm -r $root
+            """;
 
     private static SwarmFixture swarm;
 
@@ -65,7 +77,10 @@ class SourcesIT {
     @Test
     void databaseWaitsForItsDisk() {
         String path = disk() + "/unmounted";
-        deploy("boot", "db: {" + DATABASE + ", volumes: ['" + path + ":/var/lib/postgresql/data'], deploy: {" + ON_WORKER + "}}");
+        deploy(
+                "boot",
+                "db: {" + DATABASE + ", volumes: ['" + path + ":/var/lib/postgresql/data'], deploy: {" + ON_WORKER
+                        + "}}");
         insertRow("boot_db");
         VirtualHost host = hostOf("boot_db");
 
@@ -83,35 +98,43 @@ class SourcesIT {
         String path = disk() + "/everywhere";
         hosts.all().forEach(host -> host.run("mkdir", path).expectSuccess());
         String table = deploy(
-                "copy", "db: {" + DATABASE + ", volumes: ['" + path + ":/var/lib/postgresql/data'], deploy: {" + ON_WORKER + "}}");
+                "copy",
+                "db: {" + DATABASE + ", volumes: ['" + path + ":/var/lib/postgresql/data'], deploy: {" + ON_WORKER
+                        + "}}");
         assertThat(table).containsPattern("keeps data +blocks +waits");
         insertRow("copy_db");
         VirtualHost host = hostOf("copy_db");
         VirtualHost other = otherWorker(host);
 
-        assertThat(manager.skep("node drain --wait " + host.name()).expect(1).err()).contains(path, "--use-node");
+        assertThat(manager.skep("node drain --wait " + host.name()).expect(1).err())
+                .contains(path, "--use-node");
         other.run("touch", path + "/old").expectSuccess();
         host.powerOff();
         awaitOutput("service explain copy_db", "which is down");
 
-        other.run("cp", "-aT", host.home().resolve("own-disk/everywhere").toString(), path).expectSuccess();
+        other.run("cp", "-aT", host.home().resolve("own-disk/everywhere").toString(), path)
+                .expectSuccess();
         swarm.skep("volume update " + path + " --use-node " + other.name());
         awaitRow("copy_db");
     }
 
     @Test
-    void volumeOfTheImageBelowASourceSurvivesUpdatesDrainsAndRestores() {
+    void volumeOfTheImageBelowASourceSurvivesUpdatesDrainsAndRestores() throws IOException {
         deploy("nested", "db: {" + DATABASE + ", volumes: ['data:/var/lib/postgresql'], deploy: {" + ON_WORKER + "}}");
         insertRow("nested_db");
 
-        swarm.skep("service update -q --env-add A=1 nested_db");
+        for (VirtualHost host : swarm.workers()) {
+            host.run("sh", "-c", ADD_FILE_TO_VOLUME).expectSuccess();
+        }
+        swarm.skep("service update -q --no-resolve-image --image postgres:filled nested_db");
         awaitRow("nested_db");
         VirtualHost first = hostOf("nested_db");
         swarm.skep("node drain --wait " + first.name());
         awaitRow("nested_db");
 
         swarm.skep("node update --availability active " + first.name());
-        swarm.skep("backup-target create local --password-secret password --repository " + manager.home().resolve("repository"));
+        swarm.skep("backup-target create local --password-secret password --repository "
+                + Files.createDirectory(manager.home().resolve("repository")));
         swarm.skep("volume backup nested_data --target local --mode stop");
         awaitRow("nested_db");
         sql("nested_db", "delete from rows").expectSuccess();
@@ -129,7 +152,9 @@ class SourcesIT {
         awaitRow("anonymous_db");
         hostOf("anonymous_db").powerOff();
 
-        eventually("the database is empty", () -> sql("anonymous_db", "select id from rows").err().contains("\"rows\" does not exist"));
+        eventually(
+                "the database is empty",
+                () -> sql("anonymous_db", "select id from rows").err().contains("\"rows\" does not exist"));
     }
 
     @Test
@@ -166,15 +191,20 @@ class SourcesIT {
         deploy("file", "web: {" + IDLE + ", volumes: ['" + path + ":/app.conf:ro'], deploy: {replicas: 3}}");
 
         assertThat(nodesOf("file_web")).hasSize(3).containsOnly("host2");
-        Stream.of(1, 3).forEach(number -> hosts.get(number).run("test", "!", "-e", path).expectSuccess());
+        Stream.of(1, 3)
+                .forEach(
+                        number -> hosts.get(number).run("test", "!", "-e", path).expectSuccess());
     }
 
     @Test
     void membersOfAClusterHaveTheirOwnRecords() {
-        deploy("cluster", IntStream.rangeClosed(1, 3)
-                .mapToObj(number -> "db%d: {%s, volumes: ['%s/member:/var/lib/postgresql/data'], deploy: {placement: {constraints: [node.hostname==host%1$d]}}}"
-                        .formatted(number, DATABASE, disk()))
-                .collect(Collectors.joining("\n  ")));
+        deploy(
+                "cluster",
+                IntStream.rangeClosed(1, 3)
+                        .mapToObj(number ->
+                                "db%d: {%s, volumes: ['%s/member:/var/lib/postgresql/data'], deploy: {placement: {constraints: [node.hostname==host%1$d]}}}"
+                                        .formatted(number, DATABASE, disk()))
+                        .collect(Collectors.joining("\n  ")));
 
         assertThat(swarm.skep("volume data --stack cluster"))
                 .containsPattern("(?s)cluster_db1 +\\S+ +host1 .*cluster_db2 +\\S+ +host2 .*cluster_db3 +\\S+ +host3 ");
@@ -183,7 +213,9 @@ class SourcesIT {
 
     @Test
     void startFirstIsReportedAsTwoWriters() {
-        assertThat(deploy("order", "app: {" + IDLE + ", volumes: ['data:/d'], deploy: {update_config: {order: start-first}}}"))
+        assertThat(deploy(
+                        "order",
+                        "app: {" + IDLE + ", volumes: ['data:/d'], deploy: {update_config: {order: start-first}}}"))
                 .contains("two writers", "stop-first");
         List<String> before = nodesOf("order_app");
 
@@ -208,28 +240,37 @@ class SourcesIT {
 
     /** Returns the standard error of the deploy. */
     private String deploy(String stack, String services) {
-        Result result = manager.skepd().shell().run(
-                "stack deploy --resolve-image never -c - " + stack,
-                "services:\n  " + services + "\nvolumes: {data: {}}\nsecrets: {password: {external: true}}\n",
-                SwarmFixture.TIMEOUT);
+        Result result = manager.skepd()
+                .shell()
+                .run(
+                        "stack deploy --resolve-image never -c - " + stack,
+                        "services:\n  " + services + "\nvolumes: {data: {}}\nsecrets: {password: {external: true}}\n",
+                        SwarmFixture.TIMEOUT);
         result.expectSuccess();
         return result.err();
     }
 
     private Result sql(String service, String statement) {
-        return manager.skep("task exec " + service + ".1 env PGPASSWORD=hunter2 psql -XAt -h /tmp -U test -c '" + statement + "'");
+        return manager.skep(
+                "task exec " + service + ".1 env PGPASSWORD=hunter2 psql -XAt -h /tmp -U test -c '" + statement + "'");
     }
 
     private void insertRow(String service) {
-        eventually("the database accepts a row", () -> sql(service, "create table rows as select 42 as id").status() == 0);
+        eventually(
+                "the database accepts a row",
+                () -> sql(service, "create table rows as select 42 as id").status() == 0);
     }
 
     private void awaitRow(String service) {
-        eventually("the database has its row", () -> sql(service, "select id from rows").out().strip().equals("42"));
+        eventually(
+                "the database has its row",
+                () -> sql(service, "select id from rows").out().strip().equals("42"));
     }
 
     private static List<String> nodesOf(String service) {
-        return swarm.skep("service ps -f desired-state=running --format {{.Node}} " + service).lines().toList();
+        return swarm.skep("service ps -f desired-state=running --format {{.Node}} " + service)
+                .lines()
+                .toList();
     }
 
     private static VirtualHost hostOf(String service) {

@@ -150,6 +150,7 @@ final class SchedulingDecisions {
                 .setVolumeWarning(decision.getVolumeWarning())
                 .addAllRequiredVolumes(decision.getRequiredVolumesList())
                 .addAllExpectedDirectories(decision.getExpectedDirectoriesList())
+                .addAllNestedVolumes(decision.getNestedVolumesList())
                 .build();
     }
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.protocol.HostPaths;
+import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Data;
 import org.skep.simulation.host.Host;
 
@@ -328,5 +329,17 @@ class SourceRulesTest extends StackFixture {
         host.unmountDisk(leavesDirectory);
         host.startDaemon();
         world.time.advance(40);
+    }
+
+    @Test
+    void anonymousVolumeWithDataIsNotRenewedForALaterImageWithFiles() {
+        deploy("  db: {image: 'cache:good'}");
+        String volume = Container.source(world.working("app_db").get(0).mounts().get(0));
+
+        run("service update --no-resolve-image --image cache:filled app_db");
+        run("service update --force app_db");
+
+        assertThat(Container.source(world.working("app_db").get(0).mounts().get(0)))
+                .isEqualTo(volume);
     }
 }

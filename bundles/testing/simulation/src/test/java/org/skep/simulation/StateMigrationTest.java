@@ -167,4 +167,25 @@ class StateMigrationTest extends StackFixture {
         world.manager.electLeader();
         world.time.advance(20);
     }
+
+    @Test
+    void stoppedServiceIsProtectedAgainstAnUnmountedDisk() {
+        start(db("db", FILES));
+        run("service scale app_db=0");
+        upgrade(tx -> {
+            FormerService.Builder former = FormerService.newBuilder();
+            former.addUsedSourcesBuilder()
+                    .setSource(PATH)
+                    .setNodeId(first.nodeId)
+                    .setHostname("host1")
+                    .addSlots(1);
+            tx.update(with(tx.services().named("app_db").orElseThrow(), former.build()));
+        });
+
+        first.unmountDisk(/* leavesDirectories= */ true);
+        run("service scale -d app_db=1");
+        world.time.advance(20);
+
+        assertThat(hostsOf("db")).isEmpty();
+    }
 }

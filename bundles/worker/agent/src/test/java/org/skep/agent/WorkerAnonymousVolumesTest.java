@@ -173,4 +173,34 @@ class WorkerAnonymousVolumesTest extends WorkerTestBase {
         stop(replica("t1", ""));
         assertThat(run(replica("t2", "t1"))).isEqualTo(volume);
     }
+
+    @Test
+    void aVolumeThatATaskHasMountedByNameIsNotDeleted() {
+        String volume = run(replica("t1", ""));
+        stop(replica("t1", ""));
+        Task.Builder named = replica("t2", "t1");
+        named.getSpecBuilder().getContainerBuilder().getMountsBuilder(0).setSource(volume);
+        manager.assign(named.build());
+        await("t2", TaskState.RUNNING);
+
+        remove("t1");
+        remove("t2");
+
+        assertThat(nfs.removed).isEmpty();
+    }
+
+    @Test
+    void theVolumeOutlastsARevisionWithoutIt() {
+        String volume = run(replica("t1", ""));
+        stop(replica("t1", ""));
+        Task.Builder without = replica("t2", "t1");
+        without.getSpecBuilder().getContainerBuilder().clearMounts();
+        manager.assign(without.build());
+        await("t2", TaskState.RUNNING);
+        stop(without);
+        remove("t1");
+
+        assertThat(run(replica("t3", "t2"))).isEqualTo(volume);
+        assertThat(nfs.removed).isEmpty();
+    }
 }

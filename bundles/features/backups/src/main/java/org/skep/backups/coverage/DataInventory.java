@@ -127,7 +127,7 @@ public record DataInventory(View view) {
     /** Only the task's status has the volumes that the image declares. */
     private static Stream<String> anonymousVolumes(Task task) {
         return task.getStatus().getAnonymousVolumesList().stream()
-                .filter(volume -> VolumeUse.isLive(task) && VolumeUse.isActive(task))
+                .filter(volume -> !volume.getUnused() && VolumeUse.isLive(task) && VolumeUse.isActive(task))
                 .map(volume -> "anonymous volume " + volume.getTarget());
     }
 

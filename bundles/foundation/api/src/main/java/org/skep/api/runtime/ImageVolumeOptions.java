@@ -9,13 +9,15 @@ import java.util.Set;
  *
  * @param inherited the names of the replica's existing volumes, by target
  * @param sourceTargets the targets of the task's mounts that also store the image's empty volumes below those targets
+ * @param nestedTargets the targets of the image's volumes that such a mount stores even if the image has files there
  */
-public record ImageVolumeOptions(Map<String, String> inherited, Set<String> sourceTargets) {
+public record ImageVolumeOptions(Map<String, String> inherited, Set<String> sourceTargets, Set<String> nestedTargets) {
 
-    public static final ImageVolumeOptions NONE = new ImageVolumeOptions(Map.of(), Set.of());
+    public static final ImageVolumeOptions NONE = new ImageVolumeOptions(Map.of(), Set.of(), Set.of());
 
     public ImageVolumeOptions {
         inherited = Map.copyOf(inherited);
         sourceTargets = Set.copyOf(sourceTargets);
+        nestedTargets = Set.copyOf(nestedTargets);
     }
 }

@@ -38,6 +38,11 @@ public interface TaskController extends AutoCloseable {
         return List.of();
     }
 
+    /** Returns the targets of the image's volumes that are part of another mount of a prepared task. */
+    default Set<String> nestedVolumes() throws InterruptedException {
+        return Set.of();
+    }
+
     /**
      * Starts the task. If the task has a health check, blocks until it is healthy for the first time. May also return
      * because the task has ended: {@link #exited} is then complete, and the task is never reported as running.

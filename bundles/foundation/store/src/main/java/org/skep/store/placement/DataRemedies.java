@@ -54,8 +54,11 @@ final class DataRemedies {
             return Optional.of("to run all replicas with one copy, run " + advice.useNode());
         }
         String safest = VolumeLocations.isTracked(source.volume())
-                ? "after the loss of the node, \"volume restore\" starts the task from a backup"
+                ? "to recover from the loss of the node, schedule backups for \"volume restore\""
                 : "Skep moves and backs up only named volumes of the driver local";
-        return Optional.of(safest + "; " + advice.alwaysStartEmpty());
+        String blocks = row.getDrain() == DataRow.Result.BLOCKS && !source.isPath()
+                ? "\"node drain --dry-run\" shows what blocks a drain; "
+                : "";
+        return Optional.of(blocks + safest + "; " + advice.alwaysStartEmpty());
     }
 }

@@ -13,6 +13,7 @@ import org.skep.protocol.HostPaths;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
+import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
@@ -113,8 +114,8 @@ public final class DataTable {
         stored.tasks().ofService(task.getServiceId()).stream()
                 .filter(other -> other.getStatus().hasRunningSince())
                 .max(Comparator.comparing(other -> Times.instant(other.getMeta().getCreatedAt())))
-                .ifPresent(newest -> newest.getStatus()
-                        .getAnonymousVolumesList()
+                .ifPresent(newest -> newest.getStatus().getAnonymousVolumesList().stream()
+                        .filter(volume -> !volume.getUnused())
                         .forEach(volume -> renewed.put(HostPaths.normalize(volume.getTarget()), volume.getRenewed())));
         task.getSpec().getContainer().getMountsList().stream()
                 .filter(mount -> mount.getType() != Mount.Type.VOLUME || VolumeUse.isNamed(mount))
@@ -179,15 +180,20 @@ public final class DataTable {
             return Optional.of(undecided.reason());
         }
         if (!(data instanceof DataNode.Recorded recorded)) {
-            return Optional.empty();
+            return Optional.of("no node meets the service's constraints").filter(any -> draft.nodes().all().stream()
+                    .noneMatch(node -> Outdated.meetsConstraints(node, task.getSpec())));
         }
         VolumeLocation location = recorded.locations().get(0);
         RecoveryAdvice advice =
                 new RecoveryAdvice(recorded.volume(), new SourceGroup(draft).serviceFlag(task, recorded.volume()));
         SourceCheck check = new SourceCheck(draft, search, task);
-        return draft.nodes()
+        Optional<Node> dataNode = draft.nodes()
                 .get(location.getNodeId())
-                .filter(node -> !Outdated.meetsConstraints(node, task.getSpec()))
+                .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN);
+        if (dataNode.isEmpty()) {
+            return Optional.of("the task waits for node " + VolumeLocations.nodeName(location) + "; " + advice.all());
+        }
+        return dataNode.filter(node -> !Outdated.meetsConstraints(node, task.getSpec()))
                 .map(node -> "the constraints exclude node " + Names.of(node) + ", which has the data; "
                         + advice.move().map(move -> move + "; ").orElse("") + advice.startEmpty())
                 .or(() -> Optional.of(check.findProblems(List.of(location.getNodeId()))

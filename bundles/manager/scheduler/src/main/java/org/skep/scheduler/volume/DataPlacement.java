@@ -136,6 +136,10 @@ public final class DataPlacement {
                                 .map(Names::of)
                                 .toList())
                 .addAllExpectedDirectories(SourceCheck.expectedDirectories(draft, task))
+                .addAllNestedVolumes(new Sources(draft)
+                        .of(task).stream()
+                                .flatMap(source -> source.volume().getNestedVolumesList().stream())
+                                .toList())
                 .build();
         Set<String> created = check.createdPaths(task.getNodeId());
         searches.forget(task);

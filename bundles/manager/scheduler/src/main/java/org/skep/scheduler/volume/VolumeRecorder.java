@@ -73,6 +73,7 @@ public final class VolumeRecorder {
         } else if (VolumeUse.hasStarted(after)) {
             if (before == null
                     || !VolumeUse.hasStarted(before)
+                    || !earlier.getNestedVolumesList().equals(status.getNestedVolumesList())
                     || !earlier.getDirectoriesMap().equals(status.getDirectoriesMap())
                     || status.getState() == TaskState.RUNNING && earlier.getState() != TaskState.RUNNING) {
                 add(after, Event.STARTED);

@@ -28,7 +28,7 @@ public final class Container implements TaskController {
     /** The argument of a program that ends by itself, as a job or a pre-start step does. */
     public static final String FINITE = "finite";
 
-    /** An image with this name declares an empty {@code VOLUME}. */
+    /** An image with this name declares a {@code VOLUME}, which is empty unless the tag is {@code filled}. */
     public static final String IMAGE_WITH_VOLUME = "cache";
 
     private static final String IMAGE_VOLUME = "/image-volume";
@@ -122,7 +122,7 @@ public final class Container implements TaskController {
     @Override
     public List<AnonymousMount> anonymousMounts(Set<String> declared) {
         return imageVolume.stream()
-                .map(name -> new AnonymousMount(IMAGE_VOLUME, name, false))
+                .map(name -> new AnonymousMount(IMAGE_VOLUME, name, behaves("filled")))
                 .toList();
     }
 

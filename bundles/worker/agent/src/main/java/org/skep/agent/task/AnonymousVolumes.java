@@ -4,6 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -69,14 +71,19 @@ record AnonymousVolumes(WorkerTask record) {
                 mounts().stream()
                         .filter(AnonymousVolumes::isSource)
                         .map(AnonymousVolumes::target)
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                Set.copyOf(record.getTask().getNestedVolumesList()));
     }
 
-    /** Returns the volumes that the task really has, according to the runtime's report. */
+    /**
+     * Returns the volumes of the task, according to the runtime's report. Only the image of a volume's first task decides
+     * whether the volume is renewed, and a revision without the volume keeps the volume for a rollback.
+     */
     Map<String, ReplicaVolume> mounted(List<AnonymousMount> report) {
         Map<String, Mount> declared = declared();
         Map<String, ReplicaVolume> volumes = all();
-        volumes.keySet().retainAll(declared.keySet());
+        volumes.replaceAll((target, volume) ->
+                volume.toBuilder().setUnused(!declared.containsKey(target)).build());
         // Docker Compose never renews a volume on its own.
         boolean inProject = record.getTask().getSpec().getContainer().containsLabels(ContainerLabels.PROJECT);
         for (AnonymousMount reported : report) {
@@ -84,15 +91,19 @@ record AnonymousVolumes(WorkerTask record) {
             String name = reported.volumeName().isEmpty()
                     ? volumes.get(reported.target()).getName()
                     : reported.volumeName();
+            ReplicaVolume first = ReplicaVolume.newBuilder()
+                    .setName(name)
+                    .setDriver(driver(mount))
+                    .setRenewed(reported.filledByImage()
+                            && !mount.getVolumeOptions().getNocopy()
+                            && !inProject)
+                    .build();
             volumes.put(
                     reported.target(),
-                    ReplicaVolume.newBuilder()
-                            .setName(name)
-                            .setDriver(driver(mount))
-                            .setRenewed(reported.filledByImage()
-                                    && !mount.getVolumeOptions().getNocopy()
-                                    && !inProject)
-                            .build());
+                    Optional.ofNullable(record.getAnonymousVolumesMap().get(reported.target()))
+                            .filter(known -> known.getName().equals(name))
+                            .map(known -> known.toBuilder().clearUnused().build())
+                            .orElse(first));
         }
         return volumes;
     }
@@ -101,8 +112,10 @@ record AnonymousVolumes(WorkerTask record) {
     TaskStatus addTo(TaskStatus status) {
         TaskStatus.Builder builder = status.toBuilder().clearAnonymousVolumes();
         new TreeMap<>(record.getAnonymousVolumesMap())
-                .forEach((target, volume) -> builder.addAnonymousVolumes(
-                        AnonymousVolume.newBuilder().setTarget(target).setRenewed(volume.getRenewed())));
+                .forEach((target, volume) -> builder.addAnonymousVolumes(AnonymousVolume.newBuilder()
+                        .setTarget(target)
+                        .setRenewed(volume.getRenewed())
+                        .setUnused(volume.getUnused())));
         return builder.build();
     }
 

@@ -1,5 +1,6 @@
 package org.skep.agent.task;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.util.KeyedLock;
 import org.skep.api.volume.VolumeDescription;
+import org.skep.protocol.Mount;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.worker.ReplicaVolume;
@@ -66,6 +68,28 @@ final class ReplicaVolumeTracker {
         }
     }
 
+    /** Gives the user the anonymous volumes that the task mounts by name, for example to keep their data. */
+    void markNamed(TaskRecord record) throws InterruptedException {
+        Set<String> mounted = record.task().getSpec().getContainer().getMountsList().stream()
+                .filter(mount -> mount.getType() == Mount.Type.VOLUME
+                        && !mount.getSource().isEmpty())
+                .map(Mount::getSource)
+                .collect(Collectors.toSet());
+        for (LocalTask owner : mounted.isEmpty() ? List.<LocalTask>of() : tasksById.values()) {
+            if (!Collections.disjoint(
+                    mounted, names(new AnonymousVolumes(owner.record().content()).all()))) {
+                try (KeyedLock.Handle lock = lock(owner.record())) {
+                    Map<String, ReplicaVolume> all =
+                            new AnonymousVolumes(owner.record().content()).all();
+                    all.replaceAll((target, volume) -> volume.toBuilder()
+                            .setNamed(volume.getNamed() || mounted.contains(volume.getName()))
+                            .build());
+                    owner.record().update(builder -> builder.putAllAnonymousVolumes(all));
+                }
+            }
+        }
+    }
+
     /** Records the volumes of a task that the runtime has prepared or adopted. */
     void recordMounted(TaskRecord record, TaskController controller) throws InterruptedException {
         try (KeyedLock.Handle lock = lock(record)) {
@@ -102,11 +126,17 @@ final class ReplicaVolumeTracker {
         store(
                 record,
                 current.mounted(controller.anonymousMounts(current.declared().keySet())));
+        Set<String> nested = controller.nestedVolumes();
+        record.update(builder -> {
+            builder.getTaskBuilder().getStatusBuilder().clearNestedVolumes().addAllNestedVolumes(nested);
+            return builder;
+        });
     }
 
     private void store(TaskRecord record, Map<String, ReplicaVolume> next) throws InterruptedException {
         for (ReplicaVolume volume : new AnonymousVolumes(record.content()).all().values()) {
-            if (!names(next).contains(volume.getName())
+            if (!volume.getNamed()
+                    && !names(next).contains(volume.getName())
                     && otherUsers(record, Set.of(volume.getName())).isEmpty()) {
                 delete(record.task(), volume);
             }

@@ -169,6 +169,7 @@ final class TaskActions {
 
     private void prepare() throws InterruptedException {
         replicaVolumes.inherit(record);
+        replicaVolumes.markNamed(record);
         context.attachments().attach(record);
         context.attachments().sources().check(record);
         if (context.secretFiles().provide(record)) {

@@ -39,7 +39,7 @@ class ImageVolumesTest {
 
     private static final String NAME = "test" + UUID.randomUUID().toString().substring(0, 8);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final ImageVolumeOptions IN_SOURCE = new ImageVolumeOptions(Map.of(), Set.of("/db"));
+    private static final ImageVolumeOptions IN_SOURCE = new ImageVolumeOptions(Map.of(), Set.of("/db"), Set.of());
 
     private static EngineClient client;
     private static DockerRuntime runtime;
@@ -88,7 +88,7 @@ class ImageVolumesTest {
         // The replica's volume has precedence over the source.
         TaskController second = run(
                 task("ls /db/main/data/row /db/code/sub/app", namedVolume()),
-                new ImageVolumeOptions(Map.of("/db/main/data", data), Set.of("/db")));
+                new ImageVolumeOptions(Map.of("/db/main/data", data), Set.of("/db"), Set.of()));
 
         assertThat(log(second)).containsExactly("/db/code/sub/app", "/db/main/data/row");
         assertThat(second.anonymousMounts(Set.of())).hasSize(2).contains(mounts.get(1));

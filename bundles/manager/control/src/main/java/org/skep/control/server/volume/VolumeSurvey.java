@@ -64,16 +64,30 @@ public final class VolumeSurvey {
                 .allMatch(id -> view.services().get(id).isEmpty());
     }
 
-    /** The record of a directory outlasts its services until the directory is deleted. */
-    private void forgetIfDeleted(Volume record, VolumeLocation location, Node node) throws InterruptedException {
-        if (hasNoService(record, store.view())) {
-            VolumeNodes.PathReport found = new VolumeNodes(broker, () -> {}).queryPath(node, Names.of(record));
-            if (HostPaths.isDeleted(location.getDirectory(), found.state(), found.directory())) {
-                change(
-                        record,
-                        location,
-                        stored -> stored.equals(record) ? VolumeLocations.without(stored, node.getId()) : stored);
-            }
+    /**
+     * The record of a directory outlasts its services until the directory is deleted. A migrated record lacks the
+     * directory until a node reports the directory.
+     */
+    private void checkPath(Volume record, VolumeLocation location, Node node) throws InterruptedException {
+        boolean isUnknown = location.hasDirectory()
+                && location.getDirectory().getMountPoint().isEmpty();
+        boolean isUnused = hasNoService(record, store.view());
+        if (!isUnknown && !isUnused) {
+            return;
+        }
+        VolumeNodes.PathReport found = new VolumeNodes(broker, () -> {}).queryPath(node, Names.of(record));
+        if (isUnknown && found.state() == HostPathState.PATH_PRESENT) {
+            change(
+                    record,
+                    location,
+                    stored -> VolumeLocations.with(
+                            stored,
+                            location.toBuilder().setDirectory(found.directory()).build()));
+        } else if (isUnused && HostPaths.isDeleted(location.getDirectory(), found.state(), found.directory())) {
+            change(
+                    record,
+                    location,
+                    stored -> stored.equals(record) ? VolumeLocations.without(stored, node.getId()) : stored);
         }
     }
 
@@ -95,7 +109,7 @@ public final class VolumeSurvey {
                 return false;
             }
             if (node.filter(VolumeNodes::isReady).isPresent() && volume.hasHostPath()) {
-                forgetIfDeleted(volume, location, node.get());
+                checkPath(volume, location, node.get());
             } else if (node.filter(VolumeNodes::isReady).isPresent()) {
                 new OutdatedCopies(store, new VolumeNodes(broker, () -> {})).mark(volume.getId(), node.get());
                 if (leftover) {

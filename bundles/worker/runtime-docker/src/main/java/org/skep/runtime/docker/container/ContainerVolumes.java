@@ -13,9 +13,14 @@ import java.util.Set;
  * @param targets the targets of all mounts
  * @param volumeNames the names of the engine's volumes by target, without the volumes that only bind a directory
  * @param imageTargets the targets of the image's volumes that are anonymous volumes
+ * @param mountedImageTargets the targets of the image's other volumes, at which Skep has requested a mount
  */
 record ContainerVolumes(
-        String imageId, Set<String> targets, Map<String, String> volumeNames, Set<String> imageTargets) {
+        String imageId,
+        Set<String> targets,
+        Map<String, String> volumeNames,
+        Set<String> imageTargets,
+        Set<String> mountedImageTargets) {
 
     static ContainerVolumes of(ContainerSnapshot container) {
         JsonNode inspected = container.inspected();
@@ -43,8 +48,15 @@ record ContainerVolumes(
                 names.remove(target);
             }
         }
+        Set<String> mounted = new HashSet<>();
+        inspected.at("/Config/Volumes").fieldNames().forEachRemaining(target -> mounted.add(normalize(target)));
+        mounted.removeAll(imageTargets);
         return new ContainerVolumes(
-                inspected.path("Image").asText(), Set.copyOf(targets), Map.copyOf(names), Set.copyOf(imageTargets));
+                inspected.path("Image").asText(),
+                Set.copyOf(targets),
+                Map.copyOf(names),
+                Set.copyOf(imageTargets),
+                Set.copyOf(mounted));
     }
 
     static String normalize(String target) {

@@ -290,8 +290,7 @@ public final class DockerTaskController implements TaskController {
 
     @Override
     public List<AnonymousMount> anonymousMounts(Set<String> declaredTargets) throws InterruptedException {
-        Optional<ContainerVolumes> container =
-                lifecycle.volumes().or(() -> id().flatMap(this::find).map(ContainerVolumes::of));
+        Optional<ContainerVolumes> container = volumes();
         if (container.isEmpty()) {
             return List.of();
         }
@@ -305,6 +304,18 @@ public final class DockerTaskController implements TaskController {
                     imageProbe.hasFiles(task, container.get().imageId(), target)));
         }
         return mounts;
+    }
+
+    @Override
+    public Set<String> nestedVolumes() {
+        Set<String> targets = new TreeSet<>(
+                volumes().map(ContainerVolumes::mountedImageTargets).orElse(Set.of()));
+        task.container().mounts().forEach(mount -> targets.remove(ContainerVolumes.normalize(mount.target())));
+        return targets;
+    }
+
+    private Optional<ContainerVolumes> volumes() {
+        return lifecycle.volumes().or(() -> id().flatMap(this::find).map(ContainerVolumes::of));
     }
 
     /** The mounted files that Skep has created for this task. */

@@ -79,7 +79,8 @@ final class ImageVolumeMounts {
         }
         TaskMount source = parent == null ? null : sources.get(parent.toString());
         if (source == null
-                || probe.hasFiles(task, container.imageId(), target.toString())
+                || !options.nestedTargets().contains(target.toString())
+                        && probe.hasFiles(task, container.imageId(), target.toString())
                 || !probe.createMountPoint(task, container.imageId(), source, target)) {
             return Optional.empty();
         }
