@@ -1,11 +1,14 @@
 package org.skep.itests;
 
+import static org.awaitility.Awaitility.await;
+
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -83,6 +86,12 @@ final class ContractNode implements AutoCloseable {
         String input = step;
         for (Map.Entry<String, String> placeholder : placeholders.entrySet()) {
             input = input.replace(placeholder.getKey(), placeholder.getValue());
+        }
+        if (input.equals("certificate ls")) {
+            // The leader issues the certificate of a route in the background, and the next steps use that certificate.
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> node.skep("certificate", "ca").status() == 0
+                            && node.skep("certificate", "ls").out().contains("shop.test"));
         }
         Matcher request = REQUEST.matcher(input);
         if (request.matches()) {
