@@ -14,7 +14,7 @@ import org.skep.api.volume.VolumeDriver;
  * ends. Use the driver with {@code service create --mount type=volume,source=work,target=/work,volume-driver=scratch
  * ...}
  */
-@Component(property = {"skep.driver=scratch", VolumeDriver.LOCAL_DATA + "=false"})
+@Component(property = {"skep.driver=scratch", VolumeDriver.TEMPORARY_DATA + "=true"})
 public final class ScratchDriver implements VolumeDriver {
 
     private final ScratchSpace space;

@@ -15,6 +15,7 @@ import org.skep.protocol.Annotations;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Driver;
 import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.Mount;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
@@ -37,6 +38,8 @@ import org.skep.protocol.volume.VolumeLock;
 import org.skep.protocol.volume.VolumeMove;
 import org.skep.scheduler.volume.DrainMoves;
 import org.skep.store.Kind;
+import org.skep.store.volume.MountKind;
+import org.skep.store.volume.Sources;
 
 /** Tests that tasks go to their data, and that a drain queues moves. Node b has the fewest tasks throughout. */
 class VolumeSchedulingTest extends SchedulerFixture {
@@ -501,5 +504,18 @@ class VolumeSchedulingTest extends SchedulerFixture {
 
         changeVolume("data", Volume.Builder::clearRestoredFor);
         assertThat(find(third).getNodeId()).isEqualTo("b");
+    }
+
+    @Test
+    void temporaryDriverHasNoData() {
+        String task = runOnPluginVolume(false);
+        Mount mount = find(task).getSpec().getContainer().getMounts(0);
+        assertThat(new Sources(store.view()).classify(find(task), mount)).isEqualTo(MountKind.SHARED);
+
+        change(
+                "a",
+                node -> node.setDescription(node.getDescription().toBuilder().addTemporaryDataDrivers("dir")));
+
+        assertThat(new Sources(store.view()).classify(find(task), mount)).isEqualTo(MountKind.NO_DATA);
     }
 }

@@ -11,8 +11,10 @@ import org.skep.simulation.host.Host;
 
 /** A generated Compose file whose services share sources, and the directories that the hosts have before the deploy. */
 final class DataTableFile {
+    private static final String SHARED = Host.SHARED_PATH + "files";
+
     static final List<String> SOURCES = List.of(
-            "one", "two", "/srv/created", "/srv/everywhere", "/srv/old", "/srv/app.conf", Host.SHARED_PATH + "files");
+            "one", "two", "/srv/created", "/srv/created/below", "/srv/everywhere", "/srv/old", "/srv/app.conf", SHARED);
 
     final Set<String> used = new TreeSet<>();
     final String text;
@@ -30,7 +32,7 @@ final class DataTableFile {
     }
 
     private String service(String name, Dice dice) {
-        Set<String> sources = Stream.generate(() -> dice.pick(SOURCES))
+        Set<String> sources = Stream.generate(() -> dice.between(0, 5) == 0 ? SHARED : dice.pick(SOURCES))
                 .limit(dice.between(0, 2))
                 .collect(Collectors.toCollection(TreeSet::new));
         used.addAll(sources);

@@ -10,9 +10,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.protocol.HostPaths;
+import org.skep.protocol.volume.DataRow;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Data;
 import org.skep.simulation.host.Host;
+import org.skep.store.placement.DataTable;
 
 /** The five rules of the volume guide, on three hosts. A task that writes to {@code /data} must find the newest data. */
 class SourceRulesTest extends StackFixture {
@@ -341,5 +343,130 @@ class SourceRulesTest extends StackFixture {
 
         assertThat(Container.source(world.working("app_db").get(0).mounts().get(0)))
                 .isEqualTo(volume);
+    }
+
+    @Test
+    void readerWaitsInsteadOfReadingAnEmptyVolume() {
+        String db = db("db", "volumes: ['data:/files'], " + on("host1"));
+        deploy(db);
+
+        deploy(db + db("backup", "volumes: ['data:/files:ro'], " + on("host2")));
+        world.time.advance(10);
+
+        assertThat(hostsOf("backup")).isEmpty();
+        assertThat(row("backup").getUpdate()).isEqualTo(DataRow.Result.WAITS);
+        run("volume update app_data --service app_backup --start-empty");
+        world.time.advance(10);
+        assertThat(hostsOf("backup")).containsExactly("host2");
+        assertThat(row("backup").getNodesList()).containsExactly("host2");
+        assertThat(row("backup").getSeparate()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/srv/media, /srv/media/movies:/files",
+        "/srv/media, /srv/media/movies:/files:ro",
+        "/srv/media/movies, /srv/media:/files:ro"
+    })
+    void pathAndItsSubdirectoryGetOneNode(String written, String other) {
+        deploy(db("writer", "volumes: ['" + written + ":/files']")
+                + db("other", "volumes: ['" + other + "'], " + on("host3")));
+        world.time.advance(10);
+
+        assertThat(hostsOf("writer")).containsExactly("host3");
+        assertThat(row("other").getFailure()).isEqualTo(DataRow.Result.WAITS);
+    }
+
+    @Test
+    void readerOfAParentDoesNotJoinServicesWithConflictingConstraints() {
+        deploy(db("db1", "volumes: ['/srv/all/1:/files'], " + on("host1"))
+                + db("db2", "volumes: ['/srv/all/2:/files'], " + on("host2"))
+                + db("backup", "volumes: ['/srv/all:/files:ro']"));
+        world.time.advance(10);
+
+        assertThat(Stream.of("db1", "db2", "backup").flatMap(name -> hostsOf(name).stream()))
+                .containsExactly("host1", "host2");
+        assertThat(reasons()).contains("bind mount /srv/all", "constraint");
+    }
+
+    @Test
+    void tableReportsADeletedVolume() {
+        start(db("db", "volumes: ['data:/files']"));
+        run("service scale app_db=0");
+
+        first.volumes.remove("app_data");
+
+        assertThat(row("db").getUpdate()).isEqualTo(DataRow.Result.WAITS);
+        assertThat(row("db").getRemedy()).contains("deleted", "--start-empty");
+    }
+
+    @Test
+    void tableReportsThatAReplicaCannotStayOnItsNode() {
+        deploy("  an: {image: 'cache:good'}\n"
+                + db(
+                        "web",
+                        "volumes: ['data:/files'], deploy: {replicas: 2,"
+                                + " placement: {max_replicas_per_node: 1}, update_config: {order: start-first}}"));
+        assertThat(row("an").getUpdate()).isEqualTo(DataRow.Result.KEEPS);
+        assertThat(row("web").getUpdate()).isEqualTo(DataRow.Result.STARTS_EMPTY);
+
+        run("node update --availability pause " + hostsOf("an").get(0));
+
+        assertThat(row("an").getUpdate()).isEqualTo(DataRow.Result.STARTS_EMPTY);
+    }
+
+    @Test
+    void tableKnowsTheVolumeOfASlotBeforeItsFirstTask() {
+        run(
+                "service create -d --no-resolve-image --name app_db --replicas 0 --mount src=data-{{.Task.Slot}},dst=/files db");
+
+        assertThat(row("db").getSource()).isEqualTo("data-1");
+        assertThat(row("db").getDrain()).isEqualTo(DataRow.Result.MOVES);
+    }
+
+    private DataRow row(String service) {
+        List<DataRow> rows = DataTable.of(
+                world.view(),
+                world.requests,
+                List.of(world.view().services().named("app_" + service).orElseThrow()));
+        assertThat(rows).hasSize(1);
+        return rows.get(0);
+    }
+
+    @Test
+    void drainPlanNamesTheAnonymousVolumeThatStaysBehind() {
+        start("  db: {image: 'cache:good'}");
+
+        assertThat(run("node drain --dry-run host1"))
+                .contains("leaves the data of the anonymous volume at /image-volume");
+    }
+
+    @Test
+    void tableHasARowForAFileThatKeepsATaskOnItsNode() {
+        world.hosts.forEach(host -> host.open("/srv/html"));
+        second.write("/srv/app.conf", second.open("/srv/app.conf").with("settings"));
+
+        deploy(db("web", "volumes: ['/srv/app.conf:/conf:ro', '/srv/html:/html:ro']"));
+
+        assertThat(row("web").getSource()).isEqualTo("/srv/app.conf");
+        assertThat(row("web").getDrain()).isEqualTo(DataRow.Result.BLOCKS);
+        assertThat(row("web").getRemedy()).contains("copy the path");
+    }
+
+    @Test
+    void replicaWaitsForConnectingNodesInsteadOfSharingACopy() {
+        run("node update --availability pause host3");
+        deploy(db("web", FILES + ", deploy: {replicas: 2}"));
+        run("node update --availability active host3");
+        third.setPartitioned(true);
+        world.manager.electLeader();
+        world.time.advance(1);
+
+        run("node drain --force -d host1");
+        world.time.advance(7);
+        third.setPartitioned(false);
+        world.time.advance(30);
+
+        assertThat(hostsOf("web")).containsExactly("host2", "host3");
     }
 }

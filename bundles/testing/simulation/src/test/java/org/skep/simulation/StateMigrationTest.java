@@ -188,4 +188,19 @@ class StateMigrationTest extends StackFixture {
 
         assertThat(hostsOf("db")).isEmpty();
     }
+
+    @Test
+    void serviceOnSharedStorageStillFailsOver() {
+        start(db("db", "volumes: ['/mnt/db:/files']"));
+
+        upgrade(tx -> tx.tasks().all().stream()
+                .toList()
+                .forEach(task -> tx.update(task.toBuilder()
+                        .setStatus(task.getStatus().toBuilder().clearDirectories())
+                        .build())));
+        first.powerOff(/* orderly= */ false);
+        world.time.advance(60);
+
+        assertThat(hostsOf("db")).hasSize(1);
+    }
 }

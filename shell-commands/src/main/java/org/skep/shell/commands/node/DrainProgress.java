@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
@@ -41,6 +42,7 @@ record DrainProgress(Control control, InstantSource clock, Session session) {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final int MAX_LISTED_TASKS = 10;
+    private static final int MAX_LISTED_FAILURES = 3;
 
     /**
      * @param node the node as the drain has stored it
@@ -187,14 +189,21 @@ record DrainProgress(Control control, InstantSource clock, Session session) {
                 .filter(volume -> volume.getMove().getDrain()
                         && volume.getMove().getFromNodeId().equals(id)
                         && !volume.getMove().getError().isEmpty())
-                .map(volume -> VolumeLocations.describe(volume) + " cannot move: "
-                        + volume.getMove().getError())
+                // The sources of a group have one error.
+                .collect(Collectors.groupingBy(
+                        volume -> volume.getMove().getError(),
+                        TreeMap::new,
+                        Collectors.mapping(VolumeLocations::describe, Collectors.joining(", "))))
+                .entrySet()
+                .stream()
+                .map(failure -> failure.getValue() + " cannot move: " + failure.getKey())
+                .limit(MAX_LISTED_FAILURES)
                 .collect(Collectors.joining("; "));
         if (!failures.isEmpty()) {
             throw SkepException.state(
                     "NOT_DRAINED",
                     "cannot drain node " + name + ": " + failures,
-                    "the tasks that need the data stay on the node; remove the cause and repeat the command, or add --force to stop the tasks");
+                    "the tasks that need the data stay on the node, and \"volume data\" lists them all; remove the cause and repeat the command, or add --force to stop the tasks");
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.Set;
  *
  * @param inherited the names of the replica's existing volumes, by target
  * @param sourceTargets the targets of the task's mounts that also store the image's empty volumes below those targets
- * @param nestedTargets the targets of the image's volumes that such a mount stores even if the image has files there
+ * @param nestedTargets the targets of the image's volumes that such a mount stores even if the image has files there, or the mount is read-only
  */
 public record ImageVolumeOptions(Map<String, String> inherited, Set<String> sourceTargets, Set<String> nestedTargets) {
 

@@ -12,11 +12,14 @@ import java.util.Optional;
 public interface VolumeDriver {
 
     /**
-     * An optional service property: {@code false} if all nodes reach the same data, or if the data is temporary. By
+     * An optional service property: {@code false} if all nodes reach the same data. By
      * default, the swarm records the node that has mounted a volume, and keeps the volume's tasks on that node. Skep does
      * not move or back up such data.
      */
     String LOCAL_DATA = "skep.data.local";
+
+    /** An optional service property: {@code true} if a volume's data does not outlast its tasks. */
+    String TEMPORARY_DATA = "skep.data.temporary";
 
     /**
      * Validates the options before a volume is created. Must not access the network or the disk.

@@ -1,5 +1,5 @@
 /** The API for volume drivers, which provide volumes to tasks. */
-@Version("0.5.0")
+@Version("0.6.0")
 @Export
 package org.skep.api.volume;
 

@@ -10,6 +10,7 @@ import org.skep.protocol.value.ShellWords;
 import org.skep.protocol.volume.DataRow;
 import org.skep.protocol.volume.DataRowOrBuilder;
 import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.store.volume.MountKind;
 import org.skep.store.volume.Source;
 
 /** The remedies of the rows of the {@link DataTable}. */
@@ -41,6 +42,9 @@ final class DataRemedies {
             return Optional.of("to keep the data, use a name that does not depend on the node or the task");
         }
         Source source = found.get();
+        if (source.kind() == MountKind.NO_DATA) {
+            return Optional.of("only one node has the path; copy the path to other nodes, or use a config");
+        }
         RecoveryAdvice advice = new RecoveryAdvice(source.volume());
         if (source.mayStartEmpty()) {
             return Optional.of("to keep the data, "
@@ -49,6 +53,11 @@ final class DataRemedies {
                                     + (source.isPath() || VolumeLocations.isTracked(source.volume()) ? "copy" : "wait")
                                     + "\""
                             : "remove the label " + BindMounts.RELOCATE_LABEL));
+        }
+        if (row.getSeparate() && source.isRequired()) {
+            return Optional.of(
+                    "other services have their own data on other nodes; to share one copy, let the constraints"
+                            + " permit one node, and run " + advice.useNode());
         }
         if (row.getSeparate()) {
             return Optional.of("to run all replicas with one copy, run " + advice.useNode());

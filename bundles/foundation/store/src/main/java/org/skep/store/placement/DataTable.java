@@ -2,6 +2,7 @@ package org.skep.store.placement;
 
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,7 +10,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.skep.protocol.Annotations;
 import org.skep.protocol.HostPaths;
+import org.skep.protocol.Ids;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -21,11 +24,14 @@ import org.skep.protocol.Task;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.advice.RecoveryAdvice;
 import org.skep.protocol.placement.Outdated;
+import org.skep.protocol.placement.PublishedPorts;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.DataRow;
 import org.skep.protocol.volume.DataRow.Result;
+import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.Transaction;
@@ -48,9 +54,9 @@ public final class DataTable {
     private final Transaction draft;
     private final MountSearch search;
 
-    private DataTable(View view, MountSearch search) {
+    private DataTable(View view, Transaction draft, MountSearch search) {
         this.stored = view;
-        this.draft = Drafts.of(view);
+        this.draft = draft;
         this.search = search;
     }
 
@@ -62,16 +68,47 @@ public final class DataTable {
     public static List<DataRow> of(View view, NodeRequestBroker broker, List<Service> services) {
         List<Task> tasks =
                 services.stream().flatMap(service -> samples(view, service)).toList();
-        List<Task> related = Stream.concat(tasks.stream(), tasks.stream().flatMap(task -> new SourceGroup(view)
-                        .otherMembers(task).stream()))
+        Transaction draft = Drafts.of(view);
+        tasks.forEach(task -> addVolumesOfSlot(draft, task));
+        SourceGroup group = new SourceGroup(draft);
+        List<Task> related = Stream.concat(
+                        tasks.stream(), tasks.stream().flatMap(task -> group.otherMembers(task).stream()))
+                .distinct()
                 .toList();
         Set<String> names = related.stream()
-                .flatMap(task -> SourceCheck.names(view, task).stream())
-                .collect(Collectors.toSet());
-        DataTable table =
-                new DataTable(view, new MountSearch(broker, view.nodes().all(), names, Instant.now()).await());
+                .flatMap(task -> SourceCheck.names(draft, task).stream())
+                .collect(Collectors.toCollection(HashSet::new));
+        // A volume on one node requires only that node's response.
+        Set<Node> nodes =
+                new HashSet<>(names.isEmpty() ? List.of() : view.nodes().all());
+        tasks.stream()
+                .flatMap(task -> group.required(task).stream())
+                .filter(VolumeLocations::isTracked)
+                .forEach(volume -> {
+                    names.add(Names.of(volume));
+                    VolumeLocations.current(volume)
+                            .forEach(location ->
+                                    view.nodes().get(location.getNodeId()).ifPresent(nodes::add));
+                });
+        DataTable table = new DataTable(view, draft, new MountSearch(broker, nodes, names, Instant.now()).await());
         related.forEach(task -> HostPathSurvey.apply(table.draft, table.search, task));
         return tasks.stream().flatMap(table::rows).distinct().toList();
+    }
+
+    /** The scheduler creates the volume of a templated name only for a task. */
+    private static void addVolumesOfSlot(Transaction draft, Task task) {
+        for (Mount mount : VolumeUse.mounts(task.getSpec())) {
+            new VolumeUse(draft)
+                    .name(task, mount)
+                    .filter(name -> VolumeUse.isStable(mount)
+                            && draft.volumes().named(name).isEmpty())
+                    .ifPresent(name -> draft.create(Volume.newBuilder()
+                            .setId(Ids.random())
+                            .setSpec(VolumeSpec.newBuilder()
+                                    .setAnnotations(Annotations.newBuilder().setName(name))
+                                    .setDriver(mount.getVolumeOptions().getDriverConfig()))
+                            .build()));
+        }
     }
 
     /** Returns the next task of one slot, or of each slot if the slots have different sources. */
@@ -92,7 +129,7 @@ public final class DataTable {
     private Stream<DataRow> rows(Task task) {
         Sources sources = new Sources(draft);
         List<Mount> mounts = task.getSpec().getContainer().getMountsList().stream()
-                .filter(mount -> sources.classify(task, mount) != MountKind.NO_DATA)
+                .filter(mount -> sources.classify(task, mount) != MountKind.NO_DATA || isOnlyOnOneNode(task, mount))
                 .toList();
         Map<String, Boolean> anonymous = anonymousVolumes(task);
         if (mounts.isEmpty() && anonymous.isEmpty()) {
@@ -105,12 +142,21 @@ public final class DataTable {
                         .map(volume -> anonymousRow(task, volume.getKey(), volume.getValue(), result)));
     }
 
-    /** Returns by target whether an update renews the volume. Only a node can report the volumes of an image. */
+    /** A path that tasks only read has a row if the path keeps the tasks on their node. */
+    private boolean isOnlyOnOneNode(Task task, Mount mount) {
+        Task.Builder reader = task.toBuilder();
+        reader.getSpecBuilder().getContainerBuilder().clearMounts().addMounts(mount);
+        List<Node> permitted = draft.nodes().all().stream()
+                .filter(node -> PlacementNode.isAvailable(node) && Outdated.meetsConstraints(node, task.getSpec()))
+                .toList();
+        return permitted.size() > 1
+                && !new Sources(draft).isGlobal(task)
+                && usable(List.of(reader.build()), permitted).count() == 1;
+    }
+
+    /** Returns by target whether an update renews the volume. Only a node can report that, because it depends on the image. */
     private Map<String, Boolean> anonymousVolumes(Task task) {
         Map<String, Boolean> renewed = new TreeMap<>();
-        task.getSpec().getContainer().getMountsList().stream()
-                .filter(mount -> mount.getType() == Mount.Type.VOLUME && !VolumeUse.isNamed(mount))
-                .forEach(mount -> renewed.put(HostPaths.normalize(mount.getTarget()), false));
         stored.tasks().ofService(task.getServiceId()).stream()
                 .filter(other -> other.getStatus().hasRunningSince())
                 .max(Comparator.comparing(other -> Times.instant(other.getMeta().getCreatedAt())))
@@ -193,6 +239,12 @@ public final class DataTable {
         if (dataNode.isEmpty()) {
             return Optional.of("the task waits for node " + VolumeLocations.nodeName(location) + "; " + advice.all());
         }
+        if (location.hasDirectory()
+                && VolumeLocations.isTracked(recorded.volume())
+                && search.state(Names.of(recorded.volume()), location.getNodeId()) == HostPathState.PATH_MISSING) {
+            return Optional.of(
+                    "the volume was deleted on node " + VolumeLocations.nodeName(location) + "; " + advice.all());
+        }
         return dataNode.filter(node -> !Outdated.meetsConstraints(node, task.getSpec()))
                 .map(node -> "the constraints exclude node " + Names.of(node) + ", which has the data; "
                         + advice.move().map(move -> move + "; ").orElse("") + advice.startEmpty())
@@ -206,7 +258,7 @@ public final class DataTable {
         Sources sources = new Sources(draft);
         MountKind kind = sources.classify(task, mount);
         Optional<Source> source = sources.find(task, mount).filter(any -> VolumeUse.isStable(mount));
-        Result elsewhere = kind == MountKind.SHARED ? Result.KEEPS : Result.STARTS_EMPTY;
+        Result elsewhere = kind.isLocal() ? Result.STARTS_EMPTY : Result.KEEPS;
         boolean isRequired = source.filter(Source::isRequired).isPresent();
         boolean hasTwoWriters = startsFirst(task)
                 && !mount.getReadonly()
@@ -218,12 +270,17 @@ public final class DataTable {
                                 : DataRow.Type.VOLUME)
                 .setSource(source.map(Source::name).orElse(mount.getSource()))
                 .setShared(kind == MountKind.SHARED)
-                .setSeparate(kind == MountKind.PER_NODE)
+                .setSeparate(kind == MountKind.PER_NODE
+                        || isRequired
+                                && new SourceGroup(draft)
+                                        .hasSeveralRecords(source.get().volume()))
                 .addAllNodes(kind == MountKind.SHARED ? List.of() : nodes(task, source));
         if (isRequired && result.drain() == Result.MOVES) {
             row.setDrain(Result.MOVES);
         }
-        if (row.getUpdate() != Result.WAITS && mount.getSource().matches(".*\\.Task\\.(ID|Name).*")) {
+        if (row.getUpdate() != Result.WAITS
+                && (mount.getSource().matches(".*\\.Task\\.(ID|Name).*")
+                        || kind.isLocal() && leavesInUpdate(task, result))) {
             row.setUpdate(Result.STARTS_EMPTY);
         } else if (row.getUpdate() != Result.WAITS && hasTwoWriters) {
             row.setUpdate(Result.TWO_WRITERS);
@@ -237,7 +294,7 @@ public final class DataTable {
                 .setType(DataRow.Type.ANONYMOUS)
                 .setSeparate(!new VolumeUse(draft).isSingleSlot(task, Mount.getDefaultInstance()))
                 .addAllNodes(taskNodes(task));
-        if (row.getUpdate() != Result.WAITS && (isRenewed || startsFirst(task))) {
+        if (row.getUpdate() != Result.WAITS && (isRenewed || startsFirst(task) || leavesInUpdate(task, result))) {
             row.setUpdate(Result.STARTS_EMPTY);
         }
         return row.setRemedy("to keep the data, mount a named volume at " + target)
@@ -254,6 +311,21 @@ public final class DataTable {
                 .setFailure(result.failure() == Result.MOVES ? elsewhere : result.failure());
     }
 
+    /** Returns whether a replica can change its node, and its own node cannot take the replacement. */
+    private boolean leavesInUpdate(Task task, TaskResult result) {
+        ServiceSpec spec =
+                draft.services().get(task.getServiceId()).orElseThrow().getSpec();
+        boolean lacksRoom = startsFirst(task)
+                && (task.getSpec().getPlacement().getMaxReplicas() > 0
+                        || !PublishedPorts.onHost(spec.getEndpoint().getPortsList())
+                                .isEmpty());
+        return result.failure() == Result.MOVES
+                && (lacksRoom
+                        || liveNodes(task)
+                                .anyMatch(node -> !PlacementNode.isAvailable(node)
+                                        || !Outdated.meetsConstraints(node, task.getSpec())));
+    }
+
     private boolean startsFirst(Task task) {
         ServiceSpec spec =
                 draft.services().get(task.getServiceId()).orElseThrow().getSpec();
@@ -262,21 +334,31 @@ public final class DataTable {
 
     /** Reads the stored records, because the draft has the nodes that a prediction has assumed. */
     private List<String> nodes(Task task, Optional<Source> source) {
-        if (source.filter(Source::isRequired).isPresent()) {
-            return new SourceGroup(stored).findNode(task) instanceof DataNode.Recorded recorded
-                    ? List.of(VolumeLocations.nodeName(recorded.locations().get(0)))
-                    : List.of();
+        List<String> own =
+                source
+                        .filter(Source::isRequired)
+                        .flatMap(found -> stored.volumes().get(found.volume().getId()))
+                        .stream()
+                        .flatMap(volume -> VolumeLocations.records(volume).stream())
+                        .filter(record -> record.containsServices(Sources.serviceName(task)))
+                        .map(VolumeLocations::nodeName)
+                        .toList();
+        if (own.size() == 1) {
+            return own;
         }
-        return taskNodes(task);
+        return source.filter(Source::isRequired).isPresent()
+                        && new SourceGroup(stored).findNode(task) instanceof DataNode.Recorded recorded
+                ? List.of(VolumeLocations.nodeName(recorded.locations().get(0)))
+                : taskNodes(task);
     }
 
     private List<String> taskNodes(Task task) {
+        return liveNodes(task).map(Names::of).distinct().sorted().toList();
+    }
+
+    private Stream<Node> liveNodes(Task task) {
         return stored.tasks().ofService(task.getServiceId()).stream()
                 .filter(other -> VolumeUse.isActive(other) && VolumeUse.isLive(other))
-                .flatMap(other -> stored.nodes().get(other.getNodeId()).stream())
-                .map(Names::of)
-                .distinct()
-                .sorted()
-                .toList();
+                .flatMap(other -> stored.nodes().get(other.getNodeId()).stream());
     }
 }

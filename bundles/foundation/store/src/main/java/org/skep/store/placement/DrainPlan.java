@@ -196,9 +196,18 @@ public final class DrainPlan {
                 .map("can move only to a node that has the source of "::concat);
     }
 
-    /** Names the writable bind mounts of tasks that change their node. */
+    /** Names the data that does not follow tasks that change their node. */
     public static Optional<String> leftSources(View view, List<Task> tasks) {
-        return Optional.of(boundData(view, tasks))
+        Stream<String> anonymous = tasks.stream()
+                .flatMap(task -> task.getStatus().getAnonymousVolumesList().stream())
+                .filter(volume -> !volume.getRenewed() && !volume.getUnused())
+                .map(volume -> "the anonymous volume at " + volume.getTarget());
+        String local = describeSources(
+                view, tasks, source -> source.kind().isLocal() && (source.isPath() || !source.isRequired()));
+        return Optional.of(Stream.concat(Stream.of(local), anonymous)
+                        .filter(names -> !names.isEmpty())
+                        .distinct()
+                        .collect(Collectors.joining(" and ")))
                 .filter(sources -> !sources.isEmpty())
                 .map(sources -> "leaves the data of " + sources + " on the node");
     }

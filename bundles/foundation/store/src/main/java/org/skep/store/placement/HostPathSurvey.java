@@ -1,24 +1,31 @@
 package org.skep.store.placement;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.runtime.SharedPaths;
 import org.skep.protocol.HostPaths;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
+import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.Outdated;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.HostPathUse;
 import org.skep.protocol.volume.VolumeLocation;
+import org.skep.store.Store;
+import org.skep.store.TableIndex;
 import org.skep.store.Transaction;
 import org.skep.store.View;
+import org.skep.store.loop.Batches;
 import org.skep.store.volume.MountKind;
 import org.skep.store.volume.Source;
 import org.skep.store.volume.SourceRecords;
@@ -27,6 +34,10 @@ import org.skep.store.volume.VolumeUse;
 
 /** Determines once for each service whether the operator has provided a host path, and whether the path is shared. */
 public record HostPathSurvey(View view, MountSearch search) {
+    private static final TableIndex<Volume> INCOMPLETE =
+            TableIndex.matching(record -> record.getHostPath().getUsesMap().values().stream()
+                    .anyMatch(use -> use.getStorage() == HostPathUse.Storage.UNKNOWN));
+
     public static boolean isDue(Task task, Source source) {
         return source.isPath() && use(task, source.volume()).getStorage() == HostPathUse.Storage.UNKNOWN;
     }
@@ -37,12 +48,52 @@ public record HostPathSurvey(View view, MountSearch search) {
 
     /** Stores the results for the task's paths. */
     public static void apply(Transaction tx, MountSearch search, Task task) {
-        for (Mount mount : task.getSpec().getContainer().getMountsList()) {
-            new Sources(tx)
-                    .find(task, mount)
-                    .filter(source -> isDue(task, source))
-                    .ifPresent(source -> SourceRecords.store(tx, new HostPathSurvey(tx, search).result(task, source)));
+        task.getSpec().getContainer().getMountsList().forEach(mount -> apply(tx, search, task, mount));
+    }
+
+    private static void apply(Transaction tx, MountSearch search, Task task, Mount mount) {
+        new Sources(tx)
+                .find(task, mount)
+                .filter(source -> isDue(task, source))
+                .ifPresent(source -> SourceRecords.store(tx, new HostPathSurvey(tx, search).result(task, source)));
+    }
+
+    /**
+     * Surveys the paths of services that have no pending task, as after an upgrade. Blocks until the nodes have responded.
+     * A record whose node does not respond is left for a later call.
+     */
+    public static void completeAll(Store store, NodeRequestBroker broker) throws InterruptedException {
+        View view = store.view();
+        List<Volume> due = view.volumes().by(INCOMPLETE).stream()
+                .filter(record -> VolumeLocations.records(record).stream().allMatch(location -> view.nodes()
+                        .get(location.getNodeId())
+                        .filter(MountSearch::canRespond)
+                        .isPresent()))
+                .filter(record -> !incompleteUsers(view, record).isEmpty())
+                .toList();
+        if (due.isEmpty()
+                || view.nodes().all().stream()
+                        .anyMatch(node -> node.getStatus().getState() == NodeStatus.State.UNKNOWN)) {
+            return;
         }
+        Set<String> paths = due.stream().map(Names::of).collect(Collectors.toSet());
+        MountSearch search = new MountSearch(broker, view.nodes().all(), paths, Instant.now()).await();
+        Batches.update(store, due, (tx, record) -> {
+            if (VolumeLocations.records(record).stream()
+                    .allMatch(location ->
+                            search.state(Names.of(record), location.getNodeId()) != HostPathState.PATH_UNKNOWN)) {
+                incompleteUsers(tx, record).forEach(user -> apply(tx, search, user.task(), user.mount()));
+            }
+        });
+    }
+
+    /** Returns the users whose use is stored, but lacks the kind of storage. */
+    private static List<VolumeUse.User> incompleteUsers(View view, Volume record) {
+        return new VolumeUse(view)
+                .users(record)
+                .filter(user -> record.getHostPath().containsUses(user.task().getServiceId())
+                        && use(user.task(), record).getStorage() == HostPathUse.Storage.UNKNOWN)
+                .toList();
     }
 
     /** Returns the path's record with the service's use. */
@@ -101,7 +152,7 @@ public record HostPathSurvey(View view, MountSearch search) {
                 : rest;
     }
 
-    /** Files in a directory that no service writes to are from the operator, whoever has created the directory. */
+    /** Files in a directory that no service writes to are from the operator, even if Skep has created the directory. */
     private boolean isProvidedOn(Node node, Source source, Volume record) {
         HostPathState state = search.state(source.name(), node.getId());
         return state == HostPathState.PATH_PRESENT && source.kind() == MountKind.NO_DATA && !hasAnyWriter(record)

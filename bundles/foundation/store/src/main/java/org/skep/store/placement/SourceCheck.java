@@ -197,7 +197,7 @@ public record SourceCheck(View view, MountSearch search, Task task) {
                     + new RecoveryAdvice(source.volume()).startEmpty();
         }
         return missing + "copy the path to a suitable node"
-                + (source.mayCreate()
+                + (source.mayCreate() && source.kind() != MountKind.NO_DATA
                         ? "; " + new RecoveryAdvice(source.volume()).startEmpty()
                         : ", or create the path there");
     }

@@ -3,15 +3,16 @@ package org.skep.store.volume;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeDescription;
@@ -20,6 +21,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.advice.RecoveryAdvice;
 import org.skep.protocol.placement.Constraint;
 import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.value.ShellWords;
@@ -57,9 +59,27 @@ public record SourceGroup(View view) {
                         + chooseAdvice(task, volume)));
             }
             options.put(volume, own.isEmpty() ? otherRecords(task, volume) : own);
+            if (options.get(volume).isEmpty()
+                    && !startsEmpty(task, volume)
+                    && onlyReads(task, volume)
+                    && isDivided(volume)) {
+                return Optional.of(new DataNode.Undecided("the service only reads volume " + Names.of(volume)
+                        + ", and its constraints exclude the nodes with the data; change the constraints; "
+                        + new RecoveryAdvice(volume, serviceFlag(task, volume)).startEmpty()));
+            }
         }
         options.values().removeIf(List::isEmpty);
         return options.keySet().stream().findFirst().map(first -> choose(task, first, options));
+    }
+
+    /** A new record of such a service would be an empty volume. A host path can have the operator's files. */
+    private boolean onlyReads(Task task, Volume volume) {
+        return HostPaths.isVolume(volume)
+                && new Sources(view).hasWriter(volume)
+                && new Sources(view)
+                        .of(task).stream()
+                                .filter(source -> source.volume().equals(volume))
+                                .allMatch(source -> source.mount().getReadonly());
     }
 
     private DataNode choose(Task task, Volume first, Map<Volume, List<VolumeLocation>> options) {
@@ -170,27 +190,24 @@ public record SourceGroup(View view) {
 
     private DataNode findNodeOfGroup(Task task, Volume source) {
         List<Task> members = otherMembers(task);
-        Set<DataNode.Recorded> recorded = new LinkedHashSet<>();
+        Map<String, DataNode> recordedByNodeId = new HashMap<>();
         for (Task member : members) {
             if (findOwnNode(member, required(member)).orElse(null) instanceof DataNode.Recorded node) {
-                recorded.add(node);
+                recordedByNodeId.putIfAbsent(node.locations().get(0).getNodeId(), node);
             }
         }
-        if (recorded.stream()
-                        .map(node -> node.locations().get(0).getNodeId())
-                        .distinct()
-                        .count()
-                == 1) {
-            return recorded.iterator().next();
-        }
-        if (members.isEmpty() || haveCommonNode(Stream.concat(Stream.of(task), members.stream()))) {
-            return new DataNode.Unrecorded(members);
+        boolean fitsOneNode = recordedByNodeId.size() <= 1
+                && (members.isEmpty() || haveCommonNode(Stream.concat(Stream.of(task), members.stream())));
+        if (fitsOneNode) {
+            return recordedByNodeId.values().stream().findFirst().orElseGet(() -> new DataNode.Unrecorded(members));
         }
         return hasConstraints(task)
                 ? new DataNode.Unrecorded(List.of())
-                : new DataNode.Undecided("no node meets the constraints of all services that share "
-                        + VolumeLocations.describe(source) + "; change these constraints, or give this service a"
-                        + " constraint");
+                : new DataNode.Undecided((recordedByNodeId.size() > 1
+                                ? "different nodes have the data of the services"
+                                : "no node meets the constraints of all services")
+                        + " that share " + VolumeLocations.describe(source)
+                        + "; select this service's node with a constraint");
     }
 
     /** Returns a sample task of each other service that is connected to the task through shared sources. */
@@ -212,12 +229,8 @@ public record SourceGroup(View view) {
     }
 
     private List<Task> members(Volume volume) {
-        return new VolumeUse(view)
-                .users(volume)
-                .filter(user -> new Sources(view)
-                        .find(user.task(), user.mount())
-                        .filter(Source::isRequired)
-                        .isPresent())
+        return Stream.concat(new VolumeUse(view).users(volume), new NestedPaths(view).users(volume))
+                .filter(new Sources(view)::isRequired)
                 .map(VolumeUse.User::task)
                 .toList();
     }

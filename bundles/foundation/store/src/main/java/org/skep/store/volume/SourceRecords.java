@@ -163,9 +163,7 @@ public record SourceRecords(Transaction tx) {
     private boolean isAbandoned(Task task, Volume volume) {
         VolumeUse use = new VolumeUse(tx);
         Sources sources = new Sources(tx);
-        return use.users(volume).noneMatch(user -> sources.find(user.task(), user.mount())
-                        .filter(Source::isRequired)
-                        .isPresent())
+        return use.users(volume).noneMatch(sources::isRequired)
                 && use.liveTasks(volume).stream()
                         .noneMatch(other -> VolumeUse.isActive(other)
                                 && !sources.isGlobal(other)

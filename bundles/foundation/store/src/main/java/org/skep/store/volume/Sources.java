@@ -43,7 +43,11 @@ public record Sources(View view) {
         }
         Driver driver = volume.map(VolumeLocations::driver)
                 .orElse(mount.getVolumeOptions().getDriverConfig());
-        if (driver.getOptionsOrDefault("type", "").equals("tmpfs")) {
+        if (driver.getOptionsOrDefault("type", "").equals("tmpfs")
+                || !VolumeLocations.isTracked(driver)
+                        && view.nodes().all().stream().anyMatch(node -> node.getDescription()
+                                .getTemporaryDataDriversList()
+                                .contains(driver.getName()))) {
             return MountKind.NO_DATA;
         }
         return VolumeLocations.isTracked(driver) || hasLocalData(driver, volume)
@@ -64,14 +68,30 @@ public record Sources(View view) {
     }
 
     private MountKind classifyPath(Task task, Mount mount, Volume record) {
-        if (mount.getReadonly() && !hasWriter(record)) {
+        boolean onlyReads = mount.getReadonly() && !hasWriter(record);
+        boolean followsWriter = onlyReads
+                && !isGlobal(task)
+                && new NestedPaths(view)
+                        .users(record)
+                        .anyMatch(user -> !user.mount().getReadonly() && isRequired(user));
+        if (onlyReads && !followsWriter) {
             return MountKind.NO_DATA;
         }
-        return storage(task, record) == HostPathUse.Storage.LOCAL ? localKind(task, mount, record) : MountKind.SHARED;
+        if (storage(task, record) != HostPathUse.Storage.LOCAL) {
+            return MountKind.SHARED;
+        }
+        return followsWriter && !mayStartEmpty(task, record) && !hasSlots(task, record)
+                ? MountKind.ON_NODE
+                : localKind(task, mount, record);
+    }
+
+    /** Returns whether the service's tasks run only on the recorded node of the mount. */
+    boolean isRequired(VolumeUse.User user) {
+        return find(user.task(), user.mount()).filter(Source::isRequired).isPresent();
     }
 
     /** Returns whether a service that is not global writes to the source. */
-    public boolean hasWriter(Volume volume) {
+    boolean hasWriter(Volume volume) {
         return new VolumeUse(view)
                 .users(volume)
                 .anyMatch(user -> !user.mount().getReadonly() && !isGlobal(user.task()));

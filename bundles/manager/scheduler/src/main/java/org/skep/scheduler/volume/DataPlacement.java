@@ -163,9 +163,9 @@ public final class DataPlacement {
             return Optional.empty();
         }
         // After an election, the nodes must connect first.
-        Optional<MountSearch> search = Optional.of(draft.nodes().all())
-                .filter(all -> all.stream().noneMatch(node -> node.getStatus().getState() == NodeStatus.State.UNKNOWN))
-                .flatMap(all -> searches.find(task, all, searchedNames(users)));
+        Optional<MountSearch> search = hasConnectingNode()
+                ? Optional.empty()
+                : searches.find(task, draft.nodes().all(), searchedNames(users));
         if (search.isEmpty()) {
             return Optional.of(new Searching());
         }
@@ -237,12 +237,20 @@ public final class DataPlacement {
                 .filter(node ->
                         members.stream().allMatch(member -> Outdated.meetsConstraints(node.node(), member.getSpec())))
                 .toList();
-        return permitted.isEmpty() && !suitable.isEmpty()
-                ? new Blocked(
-                        WaitReasons.noCommonNode(
-                                new SourceGroup(draft).required(task).get(0)),
-                        "")
+        if (permitted.isEmpty() && !suitable.isEmpty()) {
+            return new Blocked(
+                    WaitReasons.noCommonNode(
+                            new SourceGroup(draft).required(task).get(0)),
+                    "");
+        }
+        // After an election, a free node may be about to connect.
+        return preferences.wouldShareACopy(permitted) && hasConnectingNode()
+                ? new Searching()
                 : check(task, permitted, members, preferences::select);
+    }
+
+    private boolean hasConnectingNode() {
+        return draft.nodes().all().stream().anyMatch(node -> node.getStatus().getState() == NodeStatus.State.UNKNOWN);
     }
 
     /** Leaves out the nodes that lack a source. */

@@ -81,6 +81,13 @@ final class NodePreferences {
         return ownNodeId.equals(Optional.of(node.nodeId()));
     }
 
+    /** Returns whether another replica uses a separate source on each of the nodes. */
+    boolean wouldShareACopy(List<PlacementNode> nodes) {
+        return sources.stream().anyMatch(source -> source.kind() == MountKind.PER_NODE)
+                && !nodes.isEmpty()
+                && nodes.stream().allMatch(node -> !isOwn(node) && node.active(task.getServiceId()) > 0);
+    }
+
     /** Returns a wait for the task's own node if that node is about to take tasks again. */
     Optional<DataPlacement.Blocked> findReturningNode(NodeIndex index) {
         Optional<Node> own =

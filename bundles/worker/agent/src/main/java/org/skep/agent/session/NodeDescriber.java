@@ -185,6 +185,7 @@ public final class NodeDescriber {
                 .setBootId(bootId)
                 .putAllVolumeProblems(volumeProblems)
                 .addAllLocalDataDrivers(drivers.localDataDriverNames())
+                .addAllTemporaryDataDrivers(drivers.temporaryDataDriverNames())
                 .addAllLocalImages(localImages)
                 .setHeapBytes(Runtime.getRuntime().maxMemory())
                 .build();

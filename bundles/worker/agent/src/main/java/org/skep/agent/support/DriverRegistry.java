@@ -39,6 +39,7 @@ public final class DriverRegistry {
 
     private final DriverTable<VolumeDriver> volumeDrivers = new DriverTable<>();
     private final Set<String> localDataDrivers = new TreeSet<>();
+    private final Set<String> temporaryDataDrivers = new TreeSet<>();
     private final DriverTable<NetworkDriver> networkDrivers = new DriverTable<>();
     private final List<DriverConflict> conflicts = new ArrayList<>();
     private final Set<String> seenNetworkDrivers = new HashSet<>();
@@ -61,8 +62,13 @@ public final class DriverRegistry {
     public void addVolumeDriver(VolumeDriver driver, Map<String, Object> properties) {
         synchronized (this) {
             volumeDrivers.add(driver, properties);
+            temporaryDataDrivers.remove(name(properties));
+            if (String.valueOf(properties.get(VolumeDriver.TEMPORARY_DATA)).equals("true")) {
+                temporaryDataDrivers.add(name(properties));
+            }
             // The options of the driver local decide where its data is.
-            if (!String.valueOf(properties.get(VolumeDriver.LOCAL_DATA)).equals("false")
+            if (!temporaryDataDrivers.contains(name(properties))
+                    && !String.valueOf(properties.get(VolumeDriver.LOCAL_DATA)).equals("false")
                     && !name(properties).equals(VolumeLocations.LOCAL_DRIVER)) {
                 localDataDrivers.add(name(properties));
             } else if (volumeDrivers.byBundle(name(properties)).size() == 1) {
@@ -209,6 +215,10 @@ public final class DriverRegistry {
     /** Includes unregistered drivers, because a task's start may be reported while its driver is being updated. */
     public synchronized List<String> localDataDriverNames() {
         return List.copyOf(localDataDrivers);
+    }
+
+    public synchronized List<String> temporaryDataDriverNames() {
+        return List.copyOf(temporaryDataDrivers);
     }
 
     public synchronized List<String> networkDriverNames() {

@@ -124,9 +124,8 @@ record AnonymousVolumes(WorkerTask record) {
     }
 
     private static boolean isSource(Mount mount) {
-        return !mount.getReadonly()
-                && (mount.getType() == Mount.Type.VOLUME && !mount.getSource().isEmpty()
-                        || mount.getType() == Mount.Type.BIND && !BindMounts.isSystemPath(mount.getSource()));
+        return mount.getType() == Mount.Type.VOLUME && !mount.getSource().isEmpty()
+                || mount.getType() == Mount.Type.BIND && !BindMounts.isSystemPath(mount.getSource());
     }
 
     private static long generation(Task task) {

@@ -188,4 +188,17 @@ class ImageVolumesTest {
         assertThat(process.waitFor()).as(output).isZero();
         return output;
     }
+
+    @Test
+    void aReaderSeesTheVolumeThatAWriterHasStoredInTheSource() throws Exception {
+        TaskController writer = run(task("touch /db/main/data/row", namedVolume()), IN_SOURCE);
+        assertThat(writer.nestedVolumes()).containsExactly("/db/main/data");
+        TaskMount readOnly = TaskMount.of(namedVolume().volume().orElseThrow(), "", "/db", true, true);
+
+        TaskController reader = run(
+                task("ls /db/main/data/row; touch /db/main/data/other 2>/dev/null || echo read-only", readOnly),
+                new ImageVolumeOptions(Map.of(), Set.of("/db"), writer.nestedVolumes()));
+
+        assertThat(log(reader)).containsExactly("/db/main/data/row", "read-only");
+    }
 }

@@ -23,6 +23,7 @@ import org.skep.store.Kind;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
+import org.skep.store.placement.HostPathSurvey;
 import org.skep.store.volume.VolumeIndexes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,7 @@ public final class VolumeSurvey {
     }
 
     public void run() throws InterruptedException {
+        HostPathSurvey.completeAll(store, broker);
         schedule.visitDue(store.view(), this::tryVisit);
         List<Volume> unused = store.view().volumes().by(VolumeIndexes.HOST_PATHS).stream()
                 .filter(record -> isUnusedRecord(record, store.view()))

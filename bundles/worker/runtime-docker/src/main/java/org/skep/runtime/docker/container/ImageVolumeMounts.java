@@ -40,7 +40,9 @@ final class ImageVolumeMounts {
 
     /** Whether a container can lack a mount. Otherwise the container need not be inspected. */
     boolean mayApply() {
-        return !options.equals(ImageVolumeOptions.NONE);
+        return !options.inherited().isEmpty()
+                || !options.nestedTargets().isEmpty()
+                || sources.values().stream().anyMatch(source -> !source.readOnly());
     }
 
     /**
@@ -80,36 +82,38 @@ final class ImageVolumeMounts {
         TaskMount source = parent == null ? null : sources.get(parent.toString());
         if (source == null
                 || !options.nestedTargets().contains(target.toString())
-                        && probe.hasFiles(task, container.imageId(), target.toString())
+                        && (source.readOnly() || probe.hasFiles(task, container.imageId(), target.toString()))
                 || !probe.createMountPoint(task, container.imageId(), source, target)) {
             return Optional.empty();
         }
         Path path = Path.of(source.source()).resolve(parent.relativize(target));
         if (source.volume().isEmpty()) {
-            return Optional.of(bind(path, target));
+            return Optional.of(bind(path, target, source.readOnly()));
         }
         if (engine.supportsApi(EngineVolumes.SUBPATH_API)) {
             return Optional.of(TaskMount.of(
                     source.volume().get(),
                     path.toString(),
                     target.toString(),
-                    /* readOnly= */ false,
-                    /* populate= */ true));
+                    source.readOnly(),
+                    /* populate= */ !source.readOnly()));
         }
         JsonNode volume = engine.call(
                 client -> engine.raw().get("/volumes/" + source.volume().get().name(), Map.of()));
-        return EngineVolumes.stored(volume).directory().map(directory -> bind(directory.resolve(path), target));
+        return EngineVolumes.stored(volume)
+                .directory()
+                .map(directory -> bind(directory.resolve(path), target, source.readOnly()));
     }
 
-    private static TaskMount bind(Path directory, Path target) {
+    private static TaskMount bind(Path directory, Path target, boolean readOnly) {
         return new TaskMount(
                 TaskMount.Type.BIND,
                 directory.toString(),
                 target.toString(),
-                /* readOnly= */ false,
+                readOnly,
                 TaskMount.Propagation.RPRIVATE,
                 0,
                 0,
-                /* populate= */ true);
+                /* populate= */ !readOnly);
     }
 }
