@@ -97,6 +97,13 @@ class SourceRulesTest extends StackFixture {
     }
 
     @Test
+    void drainNamesAllPathsThatMustMoveTogether() {
+        start(db("db", "volumes: ['/srv/db:/files', '/srv/logs:/logs']"));
+
+        assertThat(run("node drain --dry-run host1")).contains("/srv/db and bind mount /srv/logs", "for each path");
+    }
+
+    @Test
     void startEmptyAvoidsOldFiles() {
         start(db("db", FILES));
         second.write(PATH, second.open(PATH).with("old"));

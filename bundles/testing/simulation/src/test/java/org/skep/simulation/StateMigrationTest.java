@@ -190,7 +190,7 @@ class StateMigrationTest extends StackFixture {
     }
 
     @Test
-    void serviceOnSharedStorageStillFailsOver() {
+    void serviceOnSharedStorageDoesNotBlockADrain() {
         start(db("db", "volumes: ['/mnt/db:/files']"));
 
         upgrade(tx -> tx.tasks().all().stream()
@@ -198,9 +198,8 @@ class StateMigrationTest extends StackFixture {
                 .forEach(task -> tx.update(task.toBuilder()
                         .setStatus(task.getStatus().toBuilder().clearDirectories())
                         .build())));
-        first.powerOff(/* orderly= */ false);
-        world.time.advance(60);
+        run("node drain --wait host1");
 
-        assertThat(hostsOf("db")).hasSize(1);
+        assertThat(hostsOf("db")).containsExactly("host2");
     }
 }

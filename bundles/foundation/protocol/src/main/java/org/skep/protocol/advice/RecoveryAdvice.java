@@ -2,6 +2,7 @@ package org.skep.protocol.advice;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
@@ -85,6 +86,12 @@ public record RecoveryAdvice(Volume volume, String serviceFlag) {
 
     public String copyPath() {
         return "scale its services to 0, copy the path to another node, and run " + useNode();
+    }
+
+    /** Returns how tasks can leave the node of host paths that must stay together. */
+    public static String movePaths(List<Volume> paths) {
+        RecoveryAdvice first = new RecoveryAdvice(paths.get(0));
+        return first.copyPath() + "; " + first.alwaysStartEmpty() + (paths.size() > 1 ? "; do this for each path" : "");
     }
 
     /** Returns how the data gets to another node; empty for the data of a plug-in. */

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -39,18 +40,24 @@ public record DrainRules(View view) {
     /** Returns why the data that the drain would move with the task must stay. */
     public Optional<String> findMoveObstacle(Task task, String nodeId) {
         VolumeUse use = new VolumeUse(view);
-        return neededVolumes(task, nodeId).stream()
+        List<Volume> group = neededVolumes(task, nodeId).stream()
                 .filter(any -> movesData(task, nodeId))
                 .flatMap(volume -> use.movingTogether(volume, nodeId).stream())
+                .distinct()
+                .sorted(Comparator.comparing(Names::of))
+                .toList();
+        List<Volume> paths = group.stream().filter(Volume::hasHostPath).toList();
+        if (!paths.isEmpty()) {
+            return Optional.of("Skep does not move the data of "
+                    + paths.stream().map(VolumeLocations::describe).collect(Collectors.joining(" and ")) + "; "
+                    + RecoveryAdvice.movePaths(paths));
+        }
+        return group.stream()
                 .flatMap(volume -> findMoveObstacle(volume, nodeId).stream())
                 .min(Comparator.naturalOrder());
     }
 
     private Optional<String> findMoveObstacle(Volume volume, String nodeId) {
-        if (volume.hasHostPath()) {
-            return Optional.of("Skep does not move the data of " + VolumeLocations.describe(volume) + "; "
-                    + new RecoveryAdvice(volume).copyPath() + "; " + new RecoveryAdvice(volume).alwaysStartEmpty());
-        }
         return VolumeLocations.hasDriverData(volume)
                 ? Optional.of("a task also needs volume " + Names.of(volume) + ", whose data Skep cannot move")
                 : new VolumeUse(view)
