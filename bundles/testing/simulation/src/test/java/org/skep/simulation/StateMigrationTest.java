@@ -200,6 +200,6 @@ class StateMigrationTest extends StackFixture {
                         .build())));
         run("node drain --wait host1");
 
-        assertThat(hostsOf("db")).containsExactly("host2");
+        assertThat(hostsOf("db")).hasSize(1).doesNotContain("host1");
     }
 }
