@@ -189,9 +189,10 @@ class StateMigrationTest extends StackFixture {
         assertThat(hostsOf("db")).isEmpty();
     }
 
-    @Test
-    void serviceOnSharedStorageDoesNotBlockADrain() {
-        start(db("db", "volumes: ['/mnt/db:/files']"));
+    @ParameterizedTest
+    @ValueSource(strings = {"/mnt/db", Host.MACHINE_PATH})
+    void serviceOnSharedStorageDoesNotBlockADrain(String path) {
+        start(db("db", "volumes: ['" + path + ":/files']"));
 
         upgrade(tx -> tx.tasks().all().stream()
                 .toList()

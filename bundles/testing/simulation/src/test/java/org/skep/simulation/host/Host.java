@@ -26,6 +26,9 @@ public final class Host {
 
     public static final String SHARED_PATH = "/mnt/";
 
+    /** A shared directory that is not on a network file system, as for nodes on one machine. */
+    public static final String MACHINE_PATH = SHARED_PATH + "machine";
+
     /** The mount point of each host's second disk. */
     public static final String DISK_PATH = "/srv";
 

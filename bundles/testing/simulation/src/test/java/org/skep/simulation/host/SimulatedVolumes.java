@@ -97,6 +97,9 @@ public final class SimulatedVolumes implements RuntimeVolumes {
 
     @Override
     public String identifyPath(Path path) {
+        if (path.startsWith(Host.MACHINE_PATH)) {
+            return path.toString();
+        }
         return path.startsWith(Host.SHARED_PATH) ? SharedPaths.NETWORK : "";
     }
 
