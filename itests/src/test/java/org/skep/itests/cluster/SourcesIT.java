@@ -63,6 +63,9 @@ class SourcesIT {
         }
         swarm = SwarmFixture.of(List.of(hosts.get(1)), List.of(hosts.get(2), hosts.get(3)));
         swarm.createSecret("password", "hunter2");
+        for (VirtualHost host : swarm.workers()) {
+            host.run("sh", "-c", ADD_FILE_TO_VOLUME).expectSuccess();
+        }
     }
 
     @AfterEach
@@ -123,9 +126,6 @@ class SourcesIT {
         deploy("nested", "db: {" + DATABASE + ", volumes: ['data:/var/lib/postgresql'], deploy: {" + ON_WORKER + "}}");
         insertRow("nested_db");
 
-        for (VirtualHost host : swarm.workers()) {
-            host.run("sh", "-c", ADD_FILE_TO_VOLUME).expectSuccess();
-        }
         swarm.skep("service update -q --no-resolve-image --image postgres:filled nested_db");
         awaitRow("nested_db");
         VirtualHost first = hostOf("nested_db");
@@ -140,6 +140,21 @@ class SourcesIT {
         sql("nested_db", "delete from rows").expectSuccess();
         swarm.skep("volume restore -f nested_data");
         awaitRow("nested_db");
+    }
+
+    @Test
+    void volumeThatALaterImageAddsDoesNotCoverTheData() {
+        String service =
+                "app: {image: '%s', command: [sleep, '600'], init: true, volumes: ['data:/var/lib/postgresql'],"
+                        + " deploy: {" + ON_WORKER + "}}";
+        deploy("added", service.formatted("busybox"));
+        swarm.skep("task exec added_app.1 mkdir -p /var/lib/postgresql/data");
+        swarm.skep("task exec added_app.1 touch /var/lib/postgresql/data/row");
+
+        deploy("added", service.formatted("postgres:filled"));
+
+        assertThat(swarm.skep("task exec added_app.1 ls /var/lib/postgresql/data"))
+                .isEqualToIgnoringNewLines("row");
     }
 
     @Test

@@ -70,7 +70,7 @@ public final class HostPaths {
     }
 
     /** Compares mount points, because device numbers can change at a boot. Data may move to a newly mounted disk. */
-    private static boolean isUnmounted(SourceDirectory used, SourceDirectory found) {
+    public static boolean isUnmounted(SourceDirectory used, SourceDirectory found) {
         return differ(used.getMountPoint(), found.getMountPoint())
                 && used.getMountPoint().startsWith(found.getMountPoint().replaceFirst("/?$", "/"));
     }

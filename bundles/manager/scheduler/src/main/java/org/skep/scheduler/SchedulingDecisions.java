@@ -151,6 +151,7 @@ final class SchedulingDecisions {
                 .addAllRequiredVolumes(decision.getRequiredVolumesList())
                 .addAllExpectedDirectories(decision.getExpectedDirectoriesList())
                 .addAllNestedVolumes(decision.getNestedVolumesList())
+                .addAllCoveredDirectories(decision.getCoveredDirectoriesList())
                 .build();
     }
 

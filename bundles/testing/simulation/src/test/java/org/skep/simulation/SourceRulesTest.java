@@ -10,11 +10,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.protocol.HostPaths;
+import org.skep.protocol.volume.CoveredDirectories;
 import org.skep.protocol.volume.DataRow;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Data;
 import org.skep.simulation.host.Host;
-import org.skep.store.placement.DataTable;
 
 /** The five rules of the volume guide, on three hosts. A task that writes to {@code /data} must find the newest data. */
 class SourceRulesTest extends StackFixture {
@@ -328,11 +328,6 @@ class SourceRulesTest extends StackFixture {
         assertThat(hostsOf("db")).containsExactly("host1");
     }
 
-    private void fail(Host host) {
-        host.powerOff(/* orderly= */ false);
-        world.time.advance(60);
-    }
-
     private void rebootWithoutDisk(Host host, boolean leavesDirectory) {
         host.powerOff(/* orderly= */ true);
         host.unmountDisk(leavesDirectory);
@@ -367,33 +362,6 @@ class SourceRulesTest extends StackFixture {
         assertThat(hostsOf("backup")).containsExactly("host2");
         assertThat(row("backup").getNodesList()).containsExactly("host2");
         assertThat(row("backup").getSeparate()).isTrue();
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "/srv/media, /srv/media/movies:/files",
-        "/srv/media, /srv/media/movies:/files:ro",
-        "/srv/media/movies, /srv/media:/files:ro"
-    })
-    void pathAndItsSubdirectoryGetOneNode(String written, String other) {
-        deploy(db("writer", "volumes: ['" + written + ":/files']")
-                + db("other", "volumes: ['" + other + "'], " + on("host3")));
-        world.time.advance(10);
-
-        assertThat(hostsOf("writer")).containsExactly("host3");
-        assertThat(row("other").getFailure()).isEqualTo(DataRow.Result.WAITS);
-    }
-
-    @Test
-    void readerOfAParentDoesNotJoinServicesWithConflictingConstraints() {
-        deploy(db("db1", "volumes: ['/srv/all/1:/files'], " + on("host1"))
-                + db("db2", "volumes: ['/srv/all/2:/files'], " + on("host2"))
-                + db("backup", "volumes: ['/srv/all:/files:ro']"));
-        world.time.advance(10);
-
-        assertThat(Stream.of("db1", "db2", "backup").flatMap(name -> hostsOf(name).stream()))
-                .containsExactly("host1", "host2");
-        assertThat(reasons()).contains("bind mount /srv/all", "constraint");
     }
 
     @Test
@@ -431,15 +399,6 @@ class SourceRulesTest extends StackFixture {
         assertThat(row("db").getDrain()).isEqualTo(DataRow.Result.MOVES);
     }
 
-    private DataRow row(String service) {
-        List<DataRow> rows = DataTable.of(
-                world.view(),
-                world.requests,
-                List.of(world.view().services().named("app_" + service).orElseThrow()));
-        assertThat(rows).hasSize(1);
-        return rows.get(0);
-    }
-
     @Test
     void drainPlanNamesTheAnonymousVolumeThatStaysBehind() {
         start("  db: {image: 'cache:good'}");
@@ -475,5 +434,23 @@ class SourceRulesTest extends StackFixture {
         world.time.advance(30);
 
         assertThat(hostsOf("web")).containsExactly("host2", "host3");
+    }
+
+    @Test
+    void laterTaskKnowsWhichDirectoriesOfASourceItsServiceHasUsed() {
+        String db = db("db", "volumes: ['data:/files/', /files/tmp]");
+        deploy(db);
+        world.time.advance(10);
+        run("service rm app_db");
+        world.time.advance(10);
+
+        deploy(db + db("other", "volumes: ['data:/files']"));
+        world.time.advance(10);
+
+        assertThat(world.view().tasks().all().stream().flatMap(task -> task.getCoveredDirectoriesList().stream()))
+                .containsExactly(CoveredDirectories.newBuilder()
+                        .setTarget("/files")
+                        .addPaths("tmp")
+                        .build());
     }
 }

@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.skep.protocol.placement.SlotHealthRules;
+import org.skep.protocol.volume.DataRow;
 import org.skep.simulation.host.Host;
 import org.skep.simulation.manager.Clients;
+import org.skep.store.placement.DataTable;
 import org.skep.store.volume.VolumeUse;
 
 /** Deploys the stack {@code app} on simulated hosts, for fixed examples of the rules for data. */
@@ -80,5 +82,19 @@ abstract class StackFixture {
         Clients.Result result = world.run(line);
         assertThat(result.output()).contains(messages);
         assertThat(result.succeeded()).isFalse();
+    }
+
+    void fail(Host host) {
+        host.powerOff(/* orderly= */ false);
+        world.time.advance(60);
+    }
+
+    DataRow row(String service) {
+        List<DataRow> rows = DataTable.of(
+                world.view(),
+                world.requests,
+                List.of(world.view().services().named("app_" + service).orElseThrow()));
+        assertThat(rows).hasSize(1);
+        return rows.get(0);
     }
 }

@@ -9,15 +9,22 @@ import java.util.Set;
  *
  * @param inherited the names of the replica's existing volumes, by target
  * @param sourceTargets the targets of the task's mounts that also store the image's empty volumes below those targets
- * @param nestedTargets the targets of the image's volumes that such a mount stores even if the image has files there, or the mount is read-only
+ * @param nestedTargets the targets of the image's volumes that such a mount stores even if the image has files there
+ * @param coveredPaths for each such mount that the service has used before, by target: the relative paths that other
+ *     mounts have covered. An image's volume covers no files of the source at any other path.
  */
-public record ImageVolumeOptions(Map<String, String> inherited, Set<String> sourceTargets, Set<String> nestedTargets) {
+public record ImageVolumeOptions(
+        Map<String, String> inherited,
+        Set<String> sourceTargets,
+        Set<String> nestedTargets,
+        Map<String, Set<String>> coveredPaths) {
 
-    public static final ImageVolumeOptions NONE = new ImageVolumeOptions(Map.of(), Set.of(), Set.of());
+    public static final ImageVolumeOptions NONE = new ImageVolumeOptions(Map.of(), Set.of(), Set.of(), Map.of());
 
     public ImageVolumeOptions {
         inherited = Map.copyOf(inherited);
         sourceTargets = Set.copyOf(sourceTargets);
         nestedTargets = Set.copyOf(nestedTargets);
+        coveredPaths = Map.copyOf(coveredPaths);
     }
 }

@@ -108,6 +108,11 @@ public record HostPathSurvey(View view, MountSearch search) {
         if (isNew) {
             Volume known = record.build();
             use.setProvided(permittedNodes(task).anyMatch(node -> isProvidedOn(node, source, known)));
+            // A later writer must not bind the readers of files that the operator has provided.
+            use.setFollowsNestedWriters(source.kind() != MountKind.NO_DATA
+                    || permittedNodes(task)
+                            .noneMatch(
+                                    node -> search.state(source.name(), node.getId()) == HostPathState.PATH_PRESENT));
         }
         source.volume().getHostPath().getUsesMap().keySet().stream()
                 .filter(id -> view.services().get(id).isEmpty())

@@ -26,6 +26,7 @@ import org.skep.protocol.volume.SourceDirectory;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.View;
 import org.skep.store.volume.MountKind;
+import org.skep.store.volume.NestedPaths;
 import org.skep.store.volume.Source;
 import org.skep.store.volume.SourceGroup;
 import org.skep.store.volume.Sources;
@@ -123,12 +124,30 @@ public record SourceCheck(View view, MountSearch search, Task task) {
         if (used.isPresent() && HostPaths.hasDisappeared(used.get(), state, search.directory(source.name(), nodeId))) {
             return Optional.of(Cause.DISAPPEARED);
         }
+        if (used.isEmpty()
+                && source.isRequired()
+                && findUnmounted(volume, nodeId).isPresent()) {
+            return Optional.of(Cause.DISAPPEARED);
+        }
         if (state == HostPathState.PATH_MISSING && !source.mayCreate()) {
             boolean isNew = !isUsed(volume) || new Sources(view).isGlobal(task) || source.mayStartEmpty();
             return Optional.of(isNew ? Cause.REJECTED : Cause.MISSING);
         }
         return Optional.of(Cause.MISSING)
                 .filter(any -> source.isPath() && !source.mayStartEmpty() && lacksPath(source, volume, nodeId, state));
+    }
+
+    /** Returns the directory of a parent or a subdirectory, if its file system should also have the new path. */
+    private Optional<SourceDirectory> findUnmounted(Volume volume, String nodeId) {
+        String path = Names.of(volume);
+        return new NestedPaths(view)
+                .locations(volume).stream()
+                        .filter(location -> location.getNodeId().equals(nodeId)
+                                && !volume.getStartsEmptyList().contains(Sources.serviceName(task)))
+                        .map(VolumeLocation::getDirectory)
+                        .filter(used -> (path + "/").startsWith(used.getMountPoint() + "/")
+                                && HostPaths.isUnmounted(used, search.directory(path, nodeId)))
+                        .findFirst();
     }
 
     private boolean lacksPath(Source source, Volume volume, String nodeId, HostPathState state) {
@@ -183,7 +202,9 @@ public record SourceCheck(View view, MountSearch search, Task task) {
             return "the data of " + source + " has disappeared on node " + node + "; "
                     + HostPaths.disappearanceAdvice(
                             name + new SourceGroup(view).serviceFlag(task, source.volume()),
-                            usedDirectory(source.volume(), problem.nodeId()).orElseThrow(),
+                            usedDirectory(source.volume(), problem.nodeId())
+                                    .or(() -> findUnmounted(source.volume(), problem.nodeId()))
+                                    .orElseThrow(),
                             search.directory(source.name(), problem.nodeId()));
         }
         String missing = (problems.size() == 1 ? "node " + node + " lacks" : "no suitable node has") + " the source of "

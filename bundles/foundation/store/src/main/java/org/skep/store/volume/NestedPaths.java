@@ -1,5 +1,6 @@
 package org.skep.store.volume;
 
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.skep.protocol.HostPaths;
@@ -7,29 +8,77 @@ import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.BindMounts;
+import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
 
-/** Finds the services that mount a parent or a subdirectory of a host path, and so use some of the same files. */
-record NestedPaths(View view) {
+/** Finds the records and the users of a host path's parents and subdirectories, which have some of the same files. */
+public record NestedPaths(View view) {
     private static final String AT = "at ";
     private static final String BELOW = "below ";
-    private static final TableIndex<Service> SERVICES = TableIndex.of(service -> mounts(service)
-            .map(NestedPaths::path)
-            .flatMap(path -> Stream.concat(Stream.of(AT + path), parents(path).map(BELOW::concat))));
+    private static final TableIndex<Service> SERVICES =
+            TableIndex.of(service -> mounts(service).map(NestedPaths::path).flatMap(NestedPaths::keys));
+    private static final TableIndex<Volume> RECORDS =
+            TableIndex.of(volume -> volume.hasHostPath() ? keys(Names.of(volume)) : Stream.empty());
 
     /** Returns nothing for a volume. */
     Stream<VolumeUse.User> users(Volume record) {
-        if (!record.hasHostPath()) {
-            return Stream.empty();
-        }
         String path = Names.of(record);
-        return Stream.concat(Stream.of(BELOW + path), parents(path).map(AT::concat))
-                .flatMap(view.services().by(SERVICES)::get)
-                .flatMap(service -> mounts(service)
-                        .filter(mount -> path(mount).startsWith(path + "/") || path.startsWith(path(mount) + "/"))
-                        .map(mount -> new VolumeUse.User(VolumeUse.sampleTask(service, 1), mount)));
+        return nestedKeys(record).flatMap(view.services().by(SERVICES)::get).flatMap(service -> mounts(service)
+                .filter(mount -> path(mount).startsWith(path + "/") || path.startsWith(path(mount) + "/"))
+                .map(mount -> new VolumeUse.User(VolumeUse.sampleTask(service, 1), mount)));
+    }
+
+    /** Returns the records that keep services on one node, including the records of removed services. */
+    public List<Volume> records(Volume record) {
+        Sources sources = new Sources(view);
+        return nestedKeys(record)
+                .flatMap(view.volumes().by(RECORDS)::get)
+                .filter(other -> other.getSpec().getRelocate() != RelocatePolicy.EMPTY
+                        && !singleLocations(other).isEmpty())
+                .filter(other -> {
+                    List<VolumeUse.User> writers = new VolumeUse(view)
+                            .users(other)
+                            .filter(user -> !user.mount().getReadonly() && !sources.isGlobal(user.task()))
+                            .toList();
+                    return writers.isEmpty() || writers.stream().anyMatch(sources::isRequired);
+                })
+                .toList();
+    }
+
+    /** Returns the locations of these records, except on the nodes whose data of the path the operator has given up. */
+    public List<VolumeLocation> locations(Volume record) {
+        List<VolumeLocation> all = records(record).stream()
+                .flatMap(other -> singleLocations(other).stream())
+                .filter(location -> VolumeLocations.find(record, location.getNodeId())
+                        .filter(own -> own.getState() == VolumeLocation.State.OUTDATED)
+                        .isEmpty())
+                .toList();
+        return all.stream().allMatch(VolumeLocation::getUnconfirmed)
+                ? all
+                : all.stream().filter(location -> !location.getUnconfirmed()).toList();
+    }
+
+    /** Leaves out the copies of a source that is separate on each node. */
+    public static List<VolumeLocation> singleLocations(Volume record) {
+        return VolumeLocations.records(record).stream()
+                .filter(location ->
+                        location.getServicesMap().values().stream().noneMatch(slots -> slots.getNumbersCount() > 0))
+                .toList();
+    }
+
+    private static Stream<String> keys(String path) {
+        return Stream.concat(Stream.of(AT + path), parents(path).map(BELOW::concat));
+    }
+
+    private static Stream<String> nestedKeys(Volume record) {
+        String path = Names.of(record);
+        return record.hasHostPath()
+                ? Stream.concat(Stream.of(BELOW + path), parents(path).map(AT::concat))
+                : Stream.empty();
     }
 
     private static Stream<Mount> mounts(Service service) {

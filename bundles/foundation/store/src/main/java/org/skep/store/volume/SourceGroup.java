@@ -53,12 +53,22 @@ public record SourceGroup(View view) {
         Map<Volume, List<VolumeLocation>> options = new LinkedHashMap<>();
         for (Volume volume : required) {
             List<VolumeLocation> own = ownRecords(task, volume);
+            if (own.isEmpty() && !startsEmpty(task, volume)) {
+                own = nestedRecords(task, volume);
+            }
             if (own.isEmpty() && !hasConstraints(task) && !startsEmpty(task, volume) && isDivided(volume)) {
                 return Optional.of(new DataNode.Undecided("other services have their own data of "
                         + VolumeLocations.describe(volume) + " on different nodes; add a constraint, or "
                         + chooseAdvice(task, volume)));
             }
             options.put(volume, own.isEmpty() ? otherRecords(task, volume) : own);
+            if (!options.get(volume).isEmpty()
+                    && options.get(volume).stream().allMatch(VolumeLocation::getUnconfirmed)) {
+                return Optional.of(new DataNode.Undecided("a parent or a subdirectory of "
+                        + VolumeLocations.describe(volume) + " has left node " + nodeNames(options.get(volume)) + "; "
+                        + chooseAdvice(task, volume) + "; "
+                        + new RecoveryAdvice(volume, serviceFlag(task, volume)).startEmpty()));
+            }
             if (options.get(volume).isEmpty()
                     && !startsEmpty(task, volume)
                     && onlyReads(task, volume)
@@ -101,7 +111,8 @@ public record SourceGroup(View view) {
         return isOneDirectory
                 ? new DataNode.Recorded(first, complete)
                 : new DataNode.Undecided(VolumeLocations.describe(first) + " has separate data on nodes "
-                        + nodeNames(complete) + "; " + chooseAdvice(task, first));
+                        + nodeNames(complete) + (hasConstraints(task) ? "; " : "; add a constraint, or ")
+                        + chooseAdvice(task, first));
     }
 
     private String chooseAdvice(Task task, Volume volume) {
@@ -159,6 +170,38 @@ public record SourceGroup(View view) {
                         .filter(location -> candidates(volume).contains(location))
                         .stream()
                         .toList();
+    }
+
+    /**
+     * Returns the records of a host path's parents and subdirectories that apply to the task, one for each node. The
+     * service's own record applies first, and then a record of the path itself.
+     */
+    private List<VolumeLocation> nestedRecords(Task task, Volume volume) {
+        List<VolumeLocation> all = new NestedPaths(view).locations(volume);
+        List<VolumeLocation> found = all.stream()
+                .filter(record -> record.containsServices(Sources.serviceName(task)))
+                .toList();
+        if (found.isEmpty() && otherRecords(task, volume).isEmpty()) {
+            found = all.stream()
+                    .filter(record -> Outdated.meetsConstraints(node(record), task.getSpec()))
+                    .toList();
+            if (found.isEmpty()) {
+                found = all.stream().filter(record -> !conflicts(task, record)).toList();
+            }
+        }
+        return List.copyOf(found.stream()
+                .collect(Collectors.toMap(
+                        VolumeLocation::getNodeId, record -> record, (first, next) -> first, LinkedHashMap::new))
+                .values());
+    }
+
+    /** Returns whether the constraints of the task and of the record's services select different nodes. */
+    private boolean conflicts(Task task, VolumeLocation record) {
+        return !haveCommonNode(Stream.concat(
+                Stream.of(task),
+                record.getServicesMap().keySet().stream()
+                        .flatMap(name -> view.services().named(name).stream())
+                        .map(service -> VolumeUse.sampleTask(service, 1))));
     }
 
     /** Returns the records among which a service without its own record must choose; empty if it gets a new record. */

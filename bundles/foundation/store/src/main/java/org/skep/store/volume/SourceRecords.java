@@ -1,13 +1,11 @@
 package org.skep.store.volume;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
-import org.skep.protocol.HostPaths;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
@@ -61,29 +59,13 @@ public record SourceRecords(Transaction tx) {
     /** Records a task that has started. */
     public void start(Task task) {
         change(task, (source, node) -> start(task, source, node, false));
-        addNestedVolumes(task);
+        ImageVolumeRecords.update(tx, task);
     }
 
     /** Like {@link #start}, for a task that may have started before its source had a record. */
     public void adopt(Task task) {
         change(task, (source, node) -> start(task, source, node, isSpread(task, source)));
-        addNestedVolumes(task);
-    }
-
-    private void addNestedVolumes(Task task) {
-        for (String target : task.getStatus().getNestedVolumesList()) {
-            new Sources(tx)
-                    .of(task).stream()
-                            .filter(source -> target.startsWith(
-                                    HostPaths.normalize(source.mount().getTarget()) + "/"))
-                            .max(Comparator.comparing(
-                                    source -> source.mount().getTarget().length()))
-                            .map(Source::volume)
-                            .filter(volume -> !volume.getNestedVolumesList().contains(target))
-                            .ifPresent(volume -> store(
-                                    tx,
-                                    volume.toBuilder().addNestedVolumes(target).build()));
-        }
+        ImageVolumeRecords.update(tx, task);
     }
 
     private Volume start(Task task, Source source, Node node, boolean isSpread) {

@@ -71,6 +71,9 @@ public record Sources(View view) {
         boolean onlyReads = mount.getReadonly() && !hasWriter(record);
         boolean followsWriter = onlyReads
                 && !isGlobal(task)
+                && Optional.ofNullable(record.getHostPath().getUsesMap().get(task.getServiceId()))
+                        .map(HostPathUse::getFollowsNestedWriters)
+                        .orElse(true)
                 && new NestedPaths(view)
                         .users(record)
                         .anyMatch(user -> !user.mount().getReadonly() && isRequired(user));

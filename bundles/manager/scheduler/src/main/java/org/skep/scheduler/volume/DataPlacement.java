@@ -31,6 +31,7 @@ import org.skep.store.placement.SourceCheck;
 import org.skep.store.placement.TaskRequirements;
 import org.skep.store.volume.DataNode;
 import org.skep.store.volume.DrainRules;
+import org.skep.store.volume.ImageVolumeRecords;
 import org.skep.store.volume.Source;
 import org.skep.store.volume.SourceGroup;
 import org.skep.store.volume.SourceRecords;
@@ -128,7 +129,7 @@ public final class DataPlacement {
 
     /** Records the assigned task's node, and adds what the node must check. */
     public Assignment assign(Task task, SourceCheck check) {
-        Task checked = task.toBuilder()
+        Task checked = ImageVolumeRecords.addTo(task, draft).toBuilder()
                 .setVolumeWarning(StartWarnings.of(task, draft))
                 .addAllRequiredVolumes(new VolumeUse(draft)
                         .neededVolumes(task, task.getNodeId()).stream()
@@ -136,10 +137,6 @@ public final class DataPlacement {
                                 .map(Names::of)
                                 .toList())
                 .addAllExpectedDirectories(SourceCheck.expectedDirectories(draft, task))
-                .addAllNestedVolumes(new Sources(draft)
-                        .of(task).stream()
-                                .flatMap(source -> source.volume().getNestedVolumesList().stream())
-                                .toList())
                 .build();
         Set<String> created = check.createdPaths(task.getNodeId());
         searches.forget(task);

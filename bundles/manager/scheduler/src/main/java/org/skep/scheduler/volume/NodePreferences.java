@@ -25,6 +25,7 @@ import org.skep.store.placement.TaskRequirements;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.MountKind;
 import org.skep.store.volume.Source;
+import org.skep.store.volume.SourceGroup;
 import org.skep.store.volume.Sources;
 import org.skep.store.volume.VolumeUse;
 
@@ -123,6 +124,13 @@ final class NodePreferences {
         }
         for (Source source : sources) {
             best = select(best, source, search);
+        }
+        // A reader may already run with an empty directory, and would not see the files on another node.
+        for (Task member : members) {
+            for (Volume volume : new SourceGroup(view).required(member)) {
+                best = prefer(best, node -> VolumeLocations.inUseOn(volume, node.nodeId())
+                        .isPresent());
+            }
         }
         return best;
     }

@@ -75,7 +75,8 @@ public final class VolumeRecorder {
                     || !VolumeUse.hasStarted(before)
                     || !earlier.getNestedVolumesList().equals(status.getNestedVolumesList())
                     || !earlier.getDirectoriesMap().equals(status.getDirectoriesMap())
-                    || status.getState() == TaskState.RUNNING && earlier.getState() != TaskState.RUNNING) {
+                    || status.getState() != earlier.getState()
+                            && (status.getState() == TaskState.RUNNING || status.getState() == TaskState.COMPLETE)) {
                 add(after, Event.STARTED);
             }
         } else if (before != null

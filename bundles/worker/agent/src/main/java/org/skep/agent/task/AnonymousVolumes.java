@@ -18,6 +18,7 @@ import org.skep.protocol.Mount;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.placement.BindMounts;
+import org.skep.protocol.volume.CoveredDirectories;
 import org.skep.protocol.worker.ReplicaVolume;
 import org.skep.protocol.worker.WorkerTask;
 
@@ -72,7 +73,12 @@ record AnonymousVolumes(WorkerTask record) {
                         .filter(AnonymousVolumes::isSource)
                         .map(AnonymousVolumes::target)
                         .collect(Collectors.toSet()),
-                Set.copyOf(record.getTask().getNestedVolumesList()));
+                Set.copyOf(record.getTask().getNestedVolumesList()),
+                record.getTask().getCoveredDirectoriesList().stream()
+                        .collect(Collectors.toMap(
+                                CoveredDirectories::getTarget,
+                                covered -> Set.copyOf(covered.getPathsList()),
+                                (first, second) -> first)));
     }
 
     /**

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.runtime.AnonymousMount;
 import org.skep.api.runtime.ContainerConfig;
 import org.skep.api.runtime.ImageVolumeOptions;
@@ -39,7 +41,8 @@ class ImageVolumesTest {
 
     private static final String NAME = "test" + UUID.randomUUID().toString().substring(0, 8);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final ImageVolumeOptions IN_SOURCE = new ImageVolumeOptions(Map.of(), Set.of("/db"), Set.of());
+    private static final ImageVolumeOptions IN_SOURCE =
+            new ImageVolumeOptions(Map.of(), Set.of("/db"), Set.of(), Map.of());
 
     private static EngineClient client;
     private static DockerRuntime runtime;
@@ -88,7 +91,7 @@ class ImageVolumesTest {
         // The replica's volume has precedence over the source.
         TaskController second = run(
                 task("ls /db/main/data/row /db/code/sub/app", namedVolume()),
-                new ImageVolumeOptions(Map.of("/db/main/data", data), Set.of("/db"), Set.of()));
+                new ImageVolumeOptions(Map.of("/db/main/data", data), Set.of("/db"), Set.of(), Map.of()));
 
         assertThat(log(second)).containsExactly("/db/code/sub/app", "/db/main/data/row");
         assertThat(second.anonymousMounts(Set.of())).hasSize(2).contains(mounts.get(1));
@@ -197,8 +200,43 @@ class ImageVolumesTest {
 
         TaskController reader = run(
                 task("ls /db/main/data/row; touch /db/main/data/other 2>/dev/null || echo read-only", readOnly),
-                new ImageVolumeOptions(Map.of(), Set.of("/db"), writer.nestedVolumes()));
+                new ImageVolumeOptions(Map.of(), Set.of("/db"), writer.nestedVolumes(), Map.of()));
 
         assertThat(log(reader)).containsExactly("/db/main/data/row", "read-only");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewVolumeOfTheImageDoesNotCoverFilesThatTheServiceHasUsed(boolean readOnly) throws Exception {
+        String script = "mkdir -p /source/code /source/main/data; touch /source/code/row /source/main/data/row";
+        docker("run", "--rm", "--network=none", "-v", NAME + ":/source", "busybox", "sh", "-c", script);
+        TaskMount source = TaskMount.of(namedVolume().volume().orElseThrow(), "", "/db", readOnly, true);
+
+        TaskController task = run(task("ls /db/code/* /db/main/data/*", source), afterCovering());
+
+        assertThat(log(task)).containsExactly("/db/code/row", "/db/main/data/row");
+        assertThat(task.anonymousMounts(Set.of())).isEmpty();
+    }
+
+    @Test
+    void aFilledVolumeStaysRenewedAlthoughTheEngineHasCopiedItsFilesIntoTheSource() throws Exception {
+        run(task("true", namedVolume()), IN_SOURCE);
+
+        TaskController next = run(task("true", namedVolume()), afterCovering("code"));
+
+        assertThat(next.anonymousMounts(Set.of()))
+                .extracting(AnonymousMount::target)
+                .containsExactly("/db/code");
+    }
+
+    @Test
+    void aNewFilledVolumeCoversADirectoryWithoutData() throws Exception {
+        TaskController task = run(task("ls /db/code/sub", bind()), afterCovering());
+
+        assertThat(log(task)).contains("app");
+    }
+
+    private static ImageVolumeOptions afterCovering(String... paths) {
+        return new ImageVolumeOptions(Map.of(), Set.of("/db"), Set.of(), Map.of("/db", Set.of(paths)));
     }
 }

@@ -12,10 +12,10 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.volume.HostPathUse;
 import org.skep.protocol.volume.Slots;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.View;
+import org.skep.store.volume.NestedPaths;
 import org.skep.store.volume.Sources;
 import org.skep.store.volume.VolumeLease;
 import org.skep.store.volume.VolumeUse;
@@ -44,6 +44,18 @@ record RecordChange(View view, Optional<Service> service) {
                         .map(TaskNames::of)
                         .toList());
         Volume changed = leave(volume);
+        if (service.isEmpty() && VolumeLocations.records(volume).isEmpty()) {
+            // The records of a parent or a subdirectory have applied so far.
+            for (VolumeLocation nested : new NestedPaths(view).locations(volume)) {
+                changed = VolumeLocations.with(
+                        changed,
+                        VolumeLocation.newBuilder()
+                                .setNodeId(nested.getNodeId())
+                                .setHostname(nested.getHostname())
+                                .setState(VolumeLocation.State.OUTDATED)
+                                .build());
+            }
+        }
         for (Task task : running) {
             Optional<VolumeLocation> copy = VolumeLocations.inUseOn(volume, task.getNodeId())
                     .filter(location -> location.getPerNode()
@@ -127,7 +139,8 @@ record RecordChange(View view, Optional<Service> service) {
                 changed.getHostPathBuilder()
                         .putUses(
                                 id,
-                                HostPathUse.newBuilder()
+                                use.toBuilder()
+                                        .clearStorage()
                                         .setProvided(use.getProvided() && !mayCreate)
                                         .build());
             }

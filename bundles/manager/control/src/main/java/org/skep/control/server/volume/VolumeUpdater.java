@@ -49,6 +49,11 @@ record VolumeUpdater(ManagerStore store) {
         }
         store.update(tx -> {
             Volume stored = find(tx, Names.of(volume));
+            if (request.getStartEmpty()) {
+                NestedRecords nested = NestedRecords.of(tx, stored, service, "");
+                nested.requireNoTasks(tx);
+                nested.markUnconfirmed(tx);
+            }
             Volume.Builder changed =
                     (request.getStartEmpty() ? new RecordChange(tx, service).startEmpty(stored) : stored).toBuilder();
             if (hasPolicy) {
@@ -102,6 +107,7 @@ record VolumeUpdater(ManagerStore store) {
         if (service.isEmpty()) {
             new VolumeMoveValidator(store.view()).requireRunningTasksCanFollow(volume, node);
         }
+        NestedRecords.of(store.view(), volume, service, node.getId()).requireNoTasks(store.view());
         // An empty transaction authorizes the call, because the lease writes to the store directly.
         store.update(tx -> null);
         try (VolumeLease lease = VolumeLease.acquire(store.awaitStore(), volume.getId(), "update")) {
@@ -119,6 +125,10 @@ record VolumeUpdater(ManagerStore store) {
                 location.setData(nodes.query(
                         node, Names.of(volume), VolumeQuery.newBuilder().setMark(VolumeQuery.Mark.CURRENT)));
             }
+            store.update(tx -> {
+                NestedRecords.of(tx, volume, service, node.getId()).markUnconfirmed(tx);
+                return null;
+            });
             lease.update(stored -> new RecordChange(store.view(), service).useLocation(stored, location.build()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

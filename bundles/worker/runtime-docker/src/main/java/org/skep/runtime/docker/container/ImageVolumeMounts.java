@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.skep.api.runtime.ImageVolumeOptions;
 import org.skep.api.runtime.TaskDescription;
@@ -40,9 +41,7 @@ final class ImageVolumeMounts {
 
     /** Whether a container can lack a mount. Otherwise the container need not be inspected. */
     boolean mayApply() {
-        return !options.inherited().isEmpty()
-                || !options.nestedTargets().isEmpty()
-                || sources.values().stream().anyMatch(source -> !source.readOnly());
+        return !options.inherited().isEmpty() || !sources.isEmpty();
     }
 
     /**
@@ -81,8 +80,7 @@ final class ImageVolumeMounts {
         }
         TaskMount source = parent == null ? null : sources.get(parent.toString());
         if (source == null
-                || !options.nestedTargets().contains(target.toString())
-                        && (source.readOnly() || probe.hasFiles(task, container.imageId(), target.toString()))
+                || isFilledByImage(container, source, parent, target)
                 || !probe.createMountPoint(task, container.imageId(), source, target)) {
             return Optional.empty();
         }
@@ -103,6 +101,17 @@ final class ImageVolumeMounts {
         return EngineVolumes.stored(volume)
                 .directory()
                 .map(directory -> bind(directory.resolve(path), target, source.readOnly()));
+    }
+
+    /** Files alone do not show that the source has data, because the engine fills a new volume from the image. */
+    private boolean isFilledByImage(ContainerVolumes container, TaskMount source, Path parent, Path target)
+            throws InterruptedException {
+        Set<String> covered = options.coveredPaths().get(parent.toString());
+        boolean wasUsed =
+                covered != null && covered.stream().map(parent::resolve).noneMatch(target::startsWith);
+        return !options.nestedTargets().contains(target.toString())
+                && probe.hasFiles(task, container.imageId(), target.toString())
+                && !(wasUsed && probe.hasFiles(task, container.imageId(), source, target));
     }
 
     private static TaskMount bind(Path directory, Path target, boolean readOnly) {
