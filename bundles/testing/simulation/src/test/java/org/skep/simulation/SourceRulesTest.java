@@ -453,4 +453,17 @@ class SourceRulesTest extends StackFixture {
                         .addPaths("tmp")
                         .build());
     }
+
+    @Test
+    void taskWithThePolicyEmptyKeepsItsNewNodeInAnUpdate() {
+        start(db("db", FILES) + db("cache", FILES + ", deploy: {labels: [skep.bind.relocate=empty]}"));
+        fail(first);
+        first.startDaemon();
+        world.time.advance(40);
+        List<String> before = hostsOf("cache");
+
+        run("service update --force app_cache");
+
+        assertThat(hostsOf("cache")).hasSize(1).doesNotContain("host1").isEqualTo(before);
+    }
 }

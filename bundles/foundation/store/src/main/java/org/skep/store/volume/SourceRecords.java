@@ -105,6 +105,9 @@ public record SourceRecords(Transaction tx) {
                 volume = isWanted
                         ? withoutOtherClaims(volume, task, source.kind() == MountKind.ON_NODE && !isSpread)
                         : volume;
+            } else if (isWanted) {
+                // The record stays for the other services, and must not bring this service back in an update.
+                volume = withoutOtherClaims(volume, task, /* leavesAll= */ true);
             }
         }
         return VolumeLocations.with(withoutAssignment(volume, node.getId()), location.build());
