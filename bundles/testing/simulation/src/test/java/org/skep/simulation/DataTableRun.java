@@ -185,7 +185,7 @@ final class DataTableRun implements DataObserver {
         host.startDaemon();
         world.time.advance(60);
         onHost.stream()
-                .filter(before -> before.mount().source().startsWith(Host.DISK_PATH) && !mayStartEmpty(before))
+                .filter(before -> before.mount().source().startsWith("/srv") && !mayStartEmpty(before))
                 .forEach(before -> check("reboot", before, before.row().getFailure()));
         // A task with the policy empty has started on the root disk.
         host.powerOff(/* orderly= */ true);

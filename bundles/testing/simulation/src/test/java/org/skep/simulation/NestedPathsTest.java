@@ -187,4 +187,159 @@ class NestedPathsTest extends StackFixture {
                 .containsExactly("host1", "host2");
         assertThat(reasons()).contains("bind mount /srv/all", "constraint");
     }
+
+    @Test
+    void parentWaitsForTheDiskOfItsSubdirectory() {
+        first.diskPath = "/srv/pg/data";
+        start(db("db", mount("/srv/pg/data")));
+        deploy(db("db", mount("/srv/pg")));
+        world.time.advance(20);
+
+        first.powerOff(/* orderly= */ true);
+        first.unmountDisk(/* leavesDirectories= */ true);
+        first.startDaemon();
+        world.time.advance(40);
+
+        assertThat(hostsOf("db")).isEmpty();
+        assertThat(reasons()).contains("mount the file system at /srv/pg/data");
+        first.mountDisk();
+        world.time.advance(15);
+        assertThat(hostsOf("db")).containsExactly("host1");
+    }
+
+    @Test
+    void nodeChecksTheDiskOfASubdirectoryAfterTheAssignment() {
+        first.diskPath = "/srv/pg/data";
+        first.stopSeconds = 8;
+        start(db("db", mount("/srv/pg/data")));
+        deploy(db("db", mount("/srv/pg")));
+        world.time.advance(30);
+        run("service update -d --force app_db");
+        world.time.advance(4);
+
+        first.unmountDisk(/* leavesDirectories= */ true);
+        world.time.advance(30);
+
+        assertThat(hostsOf("db")).isEmpty();
+        assertThat(world.view().tasks().all())
+                .anyMatch(task -> task.getStatus().getErr().contains("has disappeared on this node"));
+    }
+
+    @Test
+    void replicasStayWithTheRecordOfASubdirectory() {
+        start(db("db", mount("/srv/app/data")));
+
+        deploy(db("db", mount("/srv/app") + ", deploy: {replicas: 3}"));
+        world.time.advance(60);
+
+        assertThat(hostsOf("db")).containsExactly("host1", "host1", "host1");
+    }
+
+    @Test
+    void replicasRunWithTheWriterOfTheParent() {
+        deploy(db("web", mount("/srv/app/uploads") + ", deploy: {replicas: 3}") + db("worker", mount("/srv/app")));
+        world.time.advance(20);
+
+        assertThat(hostsOf("web")).hasSize(3).containsOnly(hostsOf("worker").get(0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void readerOfAParentDoesNotBindOtherSubdirectories(boolean isRemoved) {
+        String db = db("db", mount("/srv/all/a"));
+        String backup = db("backup", read("/srv/all"));
+        start(db + backup);
+        if (isRemoved) {
+            run("service rm app_backup");
+        }
+        second.write("/srv/all/b", second.open("/srv/all/b").with("rows"));
+
+        deploy(db + (isRemoved ? "" : backup) + db("next", mount("/srv/all/b")));
+        world.time.advance(20);
+
+        assertThat(hostsOf("next")).containsExactly("host2");
+    }
+
+    @Test
+    void waitingReaderOfAParentDelaysNoOtherService() {
+        String others = db("db1", mount("/srv/all/1") + ", " + on("host1"))
+                + db("db2", mount("/srv/all/2") + ", " + on("host2"))
+                + db("backup", read("/srv/all"));
+
+        deploy(others + db("db3", mount("/srv/all/3")));
+        world.time.advance(20);
+
+        assertThat(hostsOf("db3")).hasSize(1);
+    }
+
+    @Test
+    void waitForAMissingSubdirectoryNamesTheParentAndTheCommand() {
+        start(db("db", mount("/srv/app")));
+        first.write("/srv/app", first.open("/srv/app").with("rows"));
+        run("service rm app_db");
+        second.write("/srv/app/new", second.open("/srv/app/new").with("rows"));
+
+        deploy(db("next", "volumes: [{type: bind, source: /srv/app/new, target: /files}]"));
+        world.time.advance(20);
+
+        assertThat(hostsOf("next")).isEmpty();
+        assertThat(reasons()).contains("shares files with /srv/app)", "volume update /srv/app/new --use-node NODE");
+        run("volume update /srv/app/new --use-node host2");
+        world.time.advance(10);
+        assertThat(hostsOf("next")).containsExactly("host2");
+    }
+
+    @Test
+    void startEmptyReleasesASubdirectoryOfAPathThatIsInUse() {
+        String db = db("db", mount("/srv/app"));
+        start(db);
+        fail(first);
+        deploy(db + db("next", mount("/srv/app/new")));
+        world.time.advance(10);
+
+        run("volume update /srv/app/new --start-empty");
+        world.time.advance(10);
+
+        assertThat(hostsOf("next")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/srv/app/uploads", "/srv/app"})
+    void readerStaysWithTheDataOfARemovedWriter(String read) {
+        world.hosts.forEach(host -> host.open("/srv/app/uploads"));
+        world.hosts.forEach(host -> host.open("/srv/app"));
+        start(db("db", mount("/srv/app/uploads")) + db("reader", read(read)));
+        run("service rm app_db");
+
+        fail(first);
+
+        assertThat(hostsOf("reader")).isEmpty();
+        assertThat(row("reader").getNodesList()).containsExactly("host1");
+    }
+
+    @Test
+    void serviceFailsOverAfterItsMountHasBecomeReadOnly() {
+        world.hosts.forEach(
+                host -> host.write("/srv/site", host.open("/srv/site").with("index")));
+        start(db("db", mount("/srv/site")));
+        deploy(db("db", read("/srv/site")));
+        world.time.advance(20);
+
+        fail(first);
+
+        assertThat(hostsOf("db")).hasSize(1);
+    }
+
+    @Test
+    void deletedDirectoryOfARemovedServiceBindsNoParent() {
+        start(db("db", mount("/srv/app/data")));
+        run("service rm app_db");
+        world.time.advance(10);
+        first.directories.remove("/srv/app/data");
+
+        deploy(db("next", mount("/srv/app") + ", " + on("host2")));
+        world.time.advance(20);
+
+        assertThat(hostsOf("next")).containsExactly("host2");
+    }
 }

@@ -10,7 +10,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.protocol.HostPaths;
-import org.skep.protocol.volume.CoveredDirectories;
 import org.skep.protocol.volume.DataRow;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Data;
@@ -434,24 +433,6 @@ class SourceRulesTest extends StackFixture {
         world.time.advance(30);
 
         assertThat(hostsOf("web")).containsExactly("host2", "host3");
-    }
-
-    @Test
-    void laterTaskKnowsWhichDirectoriesOfASourceItsServiceHasUsed() {
-        String db = db("db", "volumes: ['data:/files/', /files/tmp]");
-        deploy(db);
-        world.time.advance(10);
-        run("service rm app_db");
-        world.time.advance(10);
-
-        deploy(db + db("other", "volumes: ['data:/files']"));
-        world.time.advance(10);
-
-        assertThat(world.view().tasks().all().stream().flatMap(task -> task.getCoveredDirectoriesList().stream()))
-                .containsExactly(CoveredDirectories.newBuilder()
-                        .setTarget("/files")
-                        .addPaths("tmp")
-                        .build());
     }
 
     @Test

@@ -10,7 +10,7 @@ import java.util.Set;
  * @param inherited the names of the replica's existing volumes, by target
  * @param sourceTargets the targets of the task's mounts that also store the image's empty volumes below those targets
  * @param nestedTargets the targets of the image's volumes that such a mount stores even if the image has files there
- * @param coveredPaths for each such mount that the service has used before, by target: the relative paths that other
+ * @param coveredPaths for each such mount whose source tasks write to or have written to, by target: the relative paths that other
  *     mounts have covered. An image's volume covers no files of the source at any other path.
  */
 public record ImageVolumeOptions(

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.api.runtime.SharedPaths;
 import org.skep.protocol.HostPaths;
 import org.skep.protocol.Names;
@@ -49,8 +50,28 @@ public record SourceCheck(View view, MountSearch search, Task task) {
         return new Sources(view)
                 .of(task).stream()
                         .filter(source -> isChecked(view, task, source))
-                        .map(Source::name)
+                        .flatMap(source -> Stream.concat(
+                                Stream.of(source.volume()),
+                                new NestedPaths(view).writtenRecords(source.volume()).stream()))
+                        .map(Names::of)
                         .collect(Collectors.toSet());
+    }
+
+    /** Returns the parents and subdirectories with data on the node. The task needs their disks too. */
+    private static List<Volume> nestedOn(View view, Task task, Source source, String nodeId) {
+        Volume volume = source.volume();
+        boolean isGivenUp = volume.getStartsEmptyList().contains(Sources.serviceName(task))
+                || VolumeLocations.find(volume, nodeId)
+                        .filter(own -> own.getState() == VolumeLocation.State.OUTDATED)
+                        .isPresent();
+        return source.isRequired() && !isGivenUp
+                ? new NestedPaths(view)
+                        .writtenRecords(volume).stream()
+                                .filter(nested -> VolumeLocations.inUseOn(nested, nodeId)
+                                        .filter(location -> location.hasDirectory() && !location.getUnconfirmed())
+                                        .isPresent())
+                                .toList()
+                : List.of();
     }
 
     /** A volume on one node needs no search, because its task has no other node to go to. */
@@ -83,6 +104,12 @@ public record SourceCheck(View view, MountSearch search, Task task) {
                                         .setNetwork(Sources.storage(task, volume) == HostPathUse.Storage.NETWORK))
                                 .build()));
             }
+            for (Volume nested : nestedOn(view, task, source, task.getNodeId())) {
+                expected.add(ExpectedDirectory.newBuilder()
+                        .setNestedPath(Names.of(nested))
+                        .setDirectory(usedDirectory(nested, task.getNodeId()).orElseThrow())
+                        .build());
+            }
         }
         return expected;
     }
@@ -104,11 +131,11 @@ public record SourceCheck(View view, MountSearch search, Task task) {
             if (isChecked(view, task, source)) {
                 Volume volume = new HostPathSurvey(view, search).result(task, source);
                 for (String nodeId : nodeIds) {
-                    findCause(source, volume, nodeId)
-                            .ifPresent(cause -> problems.merge(
-                                    nodeId,
-                                    new Problem(source, nodeId, cause),
-                                    (first, next) -> first.cause() == Cause.REJECTED ? next : first));
+                    findUnmounted(source, nodeId)
+                            .or(() ->
+                                    findCause(source, volume, nodeId).map(cause -> new Problem(source, nodeId, cause)))
+                            .ifPresent(problem -> problems.merge(
+                                    nodeId, problem, (first, next) -> first.cause() == Cause.REJECTED ? next : first));
                 }
             }
         }
@@ -124,30 +151,24 @@ public record SourceCheck(View view, MountSearch search, Task task) {
         if (used.isPresent() && HostPaths.hasDisappeared(used.get(), state, search.directory(source.name(), nodeId))) {
             return Optional.of(Cause.DISAPPEARED);
         }
-        if (used.isEmpty()
-                && source.isRequired()
-                && findUnmounted(volume, nodeId).isPresent()) {
-            return Optional.of(Cause.DISAPPEARED);
-        }
         if (state == HostPathState.PATH_MISSING && !source.mayCreate()) {
-            boolean isNew = !isUsed(volume) || new Sources(view).isGlobal(task) || source.mayStartEmpty();
+            boolean isNew =
+                    !isUsed(volume) && nestedOn(view, task, source, nodeId).isEmpty()
+                            || new Sources(view).isGlobal(task)
+                            || source.mayStartEmpty();
             return Optional.of(isNew ? Cause.REJECTED : Cause.MISSING);
         }
         return Optional.of(Cause.MISSING)
                 .filter(any -> source.isPath() && !source.mayStartEmpty() && lacksPath(source, volume, nodeId, state));
     }
 
-    /** Returns the directory of a parent or a subdirectory, if its file system should also have the new path. */
-    private Optional<SourceDirectory> findUnmounted(Volume volume, String nodeId) {
-        String path = Names.of(volume);
-        return new NestedPaths(view)
-                .locations(volume).stream()
-                        .filter(location -> location.getNodeId().equals(nodeId)
-                                && !volume.getStartsEmptyList().contains(Sources.serviceName(task)))
-                        .map(VolumeLocation::getDirectory)
-                        .filter(used -> (path + "/").startsWith(used.getMountPoint() + "/")
-                                && HostPaths.isUnmounted(used, search.directory(path, nodeId)))
-                        .findFirst();
+    private Optional<Problem> findUnmounted(Source source, String nodeId) {
+        return nestedOn(view, task, source, nodeId).stream()
+                .filter(nested -> HostPaths.isUnmounted(
+                        usedDirectory(nested, nodeId).orElseThrow(), search.directory(Names.of(nested), nodeId)))
+                .map(nested -> new Problem(
+                        new Source(source.mount(), nested, source.kind(), false), nodeId, Cause.DISAPPEARED))
+                .findFirst();
     }
 
     private boolean lacksPath(Source source, Volume volume, String nodeId, HostPathState state) {
@@ -202,13 +223,15 @@ public record SourceCheck(View view, MountSearch search, Task task) {
             return "the data of " + source + " has disappeared on node " + node + "; "
                     + HostPaths.disappearanceAdvice(
                             name + new SourceGroup(view).serviceFlag(task, source.volume()),
-                            usedDirectory(source.volume(), problem.nodeId())
-                                    .or(() -> findUnmounted(source.volume(), problem.nodeId()))
-                                    .orElseThrow(),
+                            usedDirectory(source.volume(), problem.nodeId()).orElseThrow(),
                             search.directory(source.name(), problem.nodeId()));
         }
+        String note = new NestedPaths(view).describe(source.volume());
         String missing = (problems.size() == 1 ? "node " + node + " lacks" : "no suitable node has") + " the source of "
-                + source + "; ";
+                + source + note + "; "
+                + (note.isEmpty()
+                        ? ""
+                        : "if another node has the data, use " + new RecoveryAdvice(source.volume()).useNode() + "; ");
         if (!source.isPath()) {
             return missing + "create the volume in the engine of a suitable node, and check its driver; to start"
                     + " without the data, run \"volume update " + name + " --relocate empty\"";

@@ -1,7 +1,7 @@
 package org.skep.store.volume;
 
 import java.util.Comparator;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -24,11 +24,29 @@ public final class ImageVolumeRecords {
         Task.Builder result = task.toBuilder();
         for (Source source : new Sources(view).of(task)) {
             result.addAllNestedVolumes(source.volume().getNestedVolumesList());
-            Optional.ofNullable(source.volume().getCoveredDirectoriesMap().get(Sources.serviceName(task)))
-                    .ifPresent(covered ->
-                            result.addCoveredDirectories(covered.toBuilder().setTarget(target(source))));
+            if (isUsed(task, source, view)) {
+                Map<String, CoveredDirectories> all = source.volume().getCoveredDirectoriesMap();
+                CoveredDirectories own = all.get(Sources.serviceName(task));
+                result.addCoveredDirectories(CoveredDirectories.newBuilder()
+                        .setTarget(target(source))
+                        .addAllPaths((own == null ? all.values().stream() : Stream.of(own))
+                                .flatMap(covered -> covered.getPathsList().stream())
+                                .distinct()
+                                .toList()));
+            }
         }
         return result.build();
+    }
+
+    private static boolean isUsed(Task task, Source source, View view) {
+        Volume volume = source.volume();
+        boolean isWritten = volume.getCoveredDirectoriesMap().keySet().stream()
+                        .anyMatch(name -> !source.mount().getReadonly() || !name.equals(Sources.serviceName(task)))
+                || !new NestedPaths(view).writtenRecords(volume).isEmpty();
+        // A reader can start before the writer.
+        return source.mount().getReadonly()
+                ? source.kind() != MountKind.NO_DATA && (isWritten || new Sources(view).hasWriter(volume))
+                : isWritten;
     }
 
     static void update(Transaction tx, Task task) {
@@ -37,6 +55,7 @@ public final class ImageVolumeRecords {
                     .of(task).stream()
                             .filter(source -> target.startsWith(target(source) + "/"))
                             .max(Comparator.comparing(source -> target(source).length()))
+                            .filter(source -> !source.mount().getReadonly())
                             .map(Source::volume)
                             .filter(volume -> !volume.getNestedVolumesList().contains(target))
                             .ifPresent(volume -> SourceRecords.store(
@@ -46,7 +65,7 @@ public final class ImageVolumeRecords {
         // Only these states follow the node's report of the image's volumes. Version 0.6.0 reports no directories.
         TaskState state = task.getStatus().getState();
         for (Mount mount : task.getSpec().getContainer().getMountsList()) {
-            if (state == TaskState.RUNNING || state == TaskState.COMPLETE) {
+            if (!mount.getReadonly() && (state == TaskState.RUNNING || state == TaskState.COMPLETE)) {
                 new Sources(tx)
                         .find(task, mount)
                         .filter(source -> task.getStatus().containsDirectories(mount.getTarget()))
@@ -58,12 +77,12 @@ public final class ImageVolumeRecords {
     private static void addCovered(Transaction tx, Task task, Source source) {
         String service = Sources.serviceName(task);
         String prefix = target(source) + "/";
-        Set<String> paths = new TreeSet<>(source.volume()
-                .getCoveredDirectoriesOrDefault(service, CoveredDirectories.getDefaultInstance())
-                .getPathsList());
+        Set<String> paths = new TreeSet<>();
         Stream.concat(
                         task.getSpec().getContainer().getMountsList().stream().map(Mount::getTarget),
-                        task.getStatus().getAnonymousVolumesList().stream().map(AnonymousVolume::getTarget))
+                        task.getStatus().getAnonymousVolumesList().stream()
+                                .filter(volume -> !volume.getUnused())
+                                .map(AnonymousVolume::getTarget))
                 .map(HostPaths::normalize)
                 .filter(target -> target.startsWith(prefix))
                 .forEach(target -> paths.add(target.substring(prefix.length())));

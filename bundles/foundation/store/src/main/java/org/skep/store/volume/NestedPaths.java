@@ -32,26 +32,37 @@ public record NestedPaths(View view) {
                 .map(mount -> new VolumeUse.User(VolumeUse.sampleTask(service, 1), mount)));
     }
 
-    /** Returns the records that keep services on one node, including the records of removed services. */
-    public List<Volume> records(Volume record) {
-        Sources sources = new Sources(view);
-        return nestedKeys(record)
-                .flatMap(view.volumes().by(RECORDS)::get)
-                .filter(other -> other.getSpec().getRelocate() != RelocatePolicy.EMPTY
-                        && !singleLocations(other).isEmpty())
-                .filter(other -> {
-                    List<VolumeUse.User> writers = new VolumeUse(view)
-                            .users(other)
-                            .filter(user -> !user.mount().getReadonly() && !sources.isGlobal(user.task()))
-                            .toList();
-                    return writers.isEmpty() || writers.stream().anyMatch(sources::isRequired);
-                })
-                .toList();
+    /** Returns all records, including the records of readers and of removed services. */
+    public Stream<Volume> records(Volume record) {
+        return nestedKeys(record).flatMap(view.volumes().by(RECORDS)::get);
+    }
+
+    /** Returns the records that apply to the path. */
+    public List<Volume> writtenRecords(Volume record) {
+        return records(record).filter(NestedPaths::isWritten).toList();
+    }
+
+    /** Returns whether the host path has data that a service has written, and has required on one node. */
+    static boolean isWritten(Volume record) {
+        return record.hasHostPath()
+                && record.getSpec().getRelocate() != RelocatePolicy.EMPTY
+                && singleLocations(record).stream()
+                        .flatMap(location -> location.getServicesMap().keySet().stream())
+                        .anyMatch(name ->
+                                !record.getHostPath().getPassiveServicesList().contains(name));
+    }
+
+    /** Returns a note for a message about a path to which only these records apply; otherwise an empty text. */
+    public String describe(Volume record) {
+        List<Volume> written = writtenRecords(record);
+        return written.isEmpty() || !VolumeLocations.records(record).isEmpty()
+                ? ""
+                : " (which shares files with " + Names.of(written.get(0)) + ")";
     }
 
     /** Returns the locations of these records, except on the nodes whose data of the path the operator has given up. */
     public List<VolumeLocation> locations(Volume record) {
-        List<VolumeLocation> all = records(record).stream()
+        List<VolumeLocation> all = writtenRecords(record).stream()
                 .flatMap(other -> singleLocations(other).stream())
                 .filter(location -> VolumeLocations.find(record, location.getNodeId())
                         .filter(own -> own.getState() == VolumeLocation.State.OUTDATED)

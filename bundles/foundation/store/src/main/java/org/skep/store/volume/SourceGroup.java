@@ -272,7 +272,16 @@ public record SourceGroup(View view) {
     }
 
     private List<Task> members(Volume volume) {
-        return Stream.concat(new VolumeUse(view).users(volume), new NestedPaths(view).users(volume))
+        VolumeUse use = new VolumeUse(view);
+        NestedPaths nested = new NestedPaths(view);
+        // Once a nested path has data, only its record applies. Otherwise a reader of /srv would join all writers
+        // below.
+        Stream<VolumeUse.User> unplaced = nested.users(volume).filter(user -> use.record(user.task(), user.mount())
+                .filter(other -> !NestedPaths.isWritten(other)
+                        && (!user.mount().getReadonly()
+                                || nested.writtenRecords(other).isEmpty()))
+                .isPresent());
+        return Stream.concat(use.users(volume), unplaced)
                 .filter(new Sources(view)::isRequired)
                 .map(VolumeUse.User::task)
                 .toList();

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
@@ -82,6 +83,9 @@ public record SourceRecords(Transaction tx) {
                             || volume.getMove().getFromNodeId().equals(node.getId())
                     ? volume
                     : VolumeLocations.with(volume, node, VolumeLocation.State.OUTDATED);
+        }
+        if (isWanted && source.kind() == MountKind.NO_DATA && NestedPaths.isWritten(volume)) {
+            volume = withRole(task, source).build();
         }
         VolumeLocation.Builder location = location(volume, node);
         Optional.ofNullable(
@@ -181,13 +185,33 @@ public record SourceRecords(Transaction tx) {
         location.setPerNode(false)
                 .putServices(service, Slots.newBuilder().addAllNumbers(slots).build());
         Volume volume = source.volume();
-        return volume.toBuilder()
+        return withRole(task, source)
                 .setSingleNode(volume.getSingleNode() || !isSeparate)
                 .clearStartsEmpty()
                 .addAllStartsEmpty(volume.getStartsEmptyList().stream()
                         .filter(name -> !name.equals(service))
                         .toList())
                 .build();
+    }
+
+    private static Volume.Builder withRole(Task task, Source source) {
+        Volume.Builder changed = source.volume().toBuilder();
+        if (source.isPath()) {
+            String service = Sources.serviceName(task);
+            Set<String> passive = new TreeSet<>(changed.getHostPath().getPassiveServicesList());
+            passive.remove(service);
+            if (source.mayStartEmpty() || source.mount().getReadonly() && !writesElsewhere(task, source.mount())) {
+                passive.add(service);
+            }
+            changed.getHostPathBuilder().clearPassiveServices().addAllPassiveServices(passive);
+        }
+        return changed;
+    }
+
+    private static boolean writesElsewhere(Task task, Mount mount) {
+        return task.getSpec().getContainer().getMountsList().stream()
+                .anyMatch(other -> !other.getReadonly()
+                        && HostPaths.normalize(other.getSource()).equals(HostPaths.normalize(mount.getSource())));
     }
 
     /** Removes the task's slot from the other nodes, or the whole service if all its tasks use one node. */

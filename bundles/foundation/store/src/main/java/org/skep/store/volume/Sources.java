@@ -68,15 +68,16 @@ public record Sources(View view) {
     }
 
     private MountKind classifyPath(Task task, Mount mount, Volume record) {
-        boolean onlyReads = mount.getReadonly() && !hasWriter(record);
+        boolean onlyReads = mount.getReadonly() && !hasWriter(record) && !hasRemovedWriter(task, record);
         boolean followsWriter = onlyReads
                 && !isGlobal(task)
                 && Optional.ofNullable(record.getHostPath().getUsesMap().get(task.getServiceId()))
                         .map(HostPathUse::getFollowsNestedWriters)
                         .orElse(true)
-                && new NestedPaths(view)
-                        .users(record)
-                        .anyMatch(user -> !user.mount().getReadonly() && isRequired(user));
+                && (!new NestedPaths(view).writtenRecords(record).isEmpty()
+                        || new NestedPaths(view)
+                                .users(record)
+                                .anyMatch(user -> !user.mount().getReadonly() && isRequired(user)));
         if (onlyReads && !followsWriter) {
             return MountKind.NO_DATA;
         }
@@ -86,6 +87,27 @@ public record Sources(View view) {
         return followsWriter && !mayStartEmpty(task, record) && !hasSlots(task, record)
                 ? MountKind.ON_NODE
                 : localKind(task, mount, record);
+    }
+
+    /** A service that has made its mount read-only no longer counts, although its next task has yet to start. */
+    private boolean hasRemovedWriter(Task task, Volume record) {
+        Volume.Builder others = record.toBuilder();
+        others.getHostPathBuilder().addPassiveServices(serviceName(task));
+        return !isGlobal(task) && NestedPaths.isWritten(others.build());
+    }
+
+    /** Returns whether a parent or a subdirectory of the path has data on one node, or will have such data. */
+    private boolean hasNestedWriter(Task task, Volume record) {
+        NestedPaths nested = new NestedPaths(view);
+        return !nested.writtenRecords(record).isEmpty()
+                || nested.users(record)
+                        .filter(user -> !user.mount().getReadonly()
+                                && !isGlobal(user.task())
+                                && !user.task().getServiceId().equals(task.getServiceId()))
+                        .anyMatch(user -> new VolumeUse(view)
+                                .record(user.task(), user.mount())
+                                .filter(other -> !mayStartEmpty(user.task(), other) && !hasSlots(user.task(), other))
+                                .isPresent());
     }
 
     /** Returns whether the service's tasks run only on the recorded node of the mount. */
@@ -121,6 +143,7 @@ public record Sources(View view) {
                 && (mayStartEmpty(task, volume)
                         || hasSlots(task, volume)
                         || !volume.getSingleNode()
+                                && !hasNestedWriter(task, volume)
                                 && use.users(volume)
                                         .map(VolumeUse.User::task)
                                         .allMatch(other -> isGlobal(other)

@@ -18,6 +18,7 @@ import org.skep.store.placement.FilterRejections;
 import org.skep.store.placement.PlacementNode;
 import org.skep.store.placement.TaskRequirements;
 import org.skep.store.volume.DrainRules;
+import org.skep.store.volume.NestedPaths;
 import org.skep.store.volume.Source;
 import org.skep.store.volume.SourceGroup;
 
@@ -42,8 +43,8 @@ record WaitReasons(View view, NodeIndex index) {
     }
 
     String unavailableData(Task task, Volume volume, VolumeLocation location, TaskRequirements requirements) {
-        String where =
-                "the data of " + VolumeLocations.describe(volume) + " is on node " + VolumeLocations.nodeName(location);
+        String where = "the data of " + VolumeLocations.describe(volume) + new NestedPaths(view).describe(volume)
+                + " is on node " + VolumeLocations.nodeName(location);
         RecoveryAdvice advice = new RecoveryAdvice(volume, new SourceGroup(view).serviceFlag(task, volume));
         String otherNode =
                 (volume.hasHostPath() ? "if another node has the data" : "if the host has joined as a new node")

@@ -29,9 +29,6 @@ public final class Host {
     /** A shared directory that is not on a network file system, as for nodes on one machine. */
     public static final String MACHINE_PATH = SHARED_PATH + "machine";
 
-    /** The mount point of each host's second disk. */
-    public static final String DISK_PATH = "/srv";
-
     public static final long NANO_CPUS = 4_000_000_000L;
     public static final long MEMORY_BYTES = 4L << 30;
 
@@ -43,6 +40,9 @@ public final class Host {
     public final Map<String, Data> directories = new HashMap<>();
     /** The directories below {@link #SHARED_PATH} and the volumes of the engine's plug-in, which all hosts share. */
     public Map<String, Data> sharedStorage = new HashMap<>();
+
+    /** The mount point of a second disk. */
+    public String diskPath = "/srv";
 
     public boolean reachesRegistry = true;
     public String nodeId = "";
@@ -109,14 +109,14 @@ public final class Host {
     /** @param leavesDirectories whether the root disk has empty directories with the same paths */
     public void unmountDisk(boolean leavesDirectories) {
         Map<String, Data> disk = new HashMap<>(directories);
-        disk.keySet().removeIf(path -> !path.startsWith(DISK_PATH));
+        disk.keySet().removeIf(path -> !path.startsWith(diskPath));
         unmountedDisk = Optional.of(disk);
         directories.keySet().removeAll(disk.keySet());
         disk.keySet().stream().filter(any -> leavesDirectories).forEach(this::open);
     }
 
     public void mountDisk() {
-        directories.keySet().removeIf(path -> path.startsWith(DISK_PATH));
+        directories.keySet().removeIf(path -> path.startsWith(diskPath));
         directories.putAll(unmountedDisk.orElseThrow());
         unmountedDisk = Optional.empty();
     }
@@ -126,7 +126,7 @@ public final class Host {
                 read(path)
                         .map(data -> Integer.toString(System.identityHashCode(data.origin())))
                         .orElse(""),
-                path.startsWith(DISK_PATH) && unmountedDisk.isEmpty() ? DISK_PATH : "/");
+                path.startsWith(diskPath) && unmountedDisk.isEmpty() ? diskPath : "/");
     }
 
     private Optional<Map<String, Data>> storage(String source) {

@@ -64,7 +64,13 @@ record AnonymousVolumes(WorkerTask record) {
         return volumes;
     }
 
-    ImageVolumeOptions imageVolumeOptions() {
+    /** @param emptySources the targets of the sources without files; the engine fills such a volume from the image */
+    ImageVolumeOptions imageVolumeOptions(Set<String> emptySources) {
+        Set<String> filled = mounts().stream()
+                .filter(mount -> mount.getType() == Mount.Type.VOLUME && !mount.getReadonly())
+                .map(AnonymousVolumes::target)
+                .filter(emptySources::contains)
+                .collect(Collectors.toSet());
         return new ImageVolumeOptions(
                 record.getAnonymousVolumesMap().entrySet().stream()
                         .collect(Collectors.toMap(
@@ -75,6 +81,7 @@ record AnonymousVolumes(WorkerTask record) {
                         .collect(Collectors.toSet()),
                 Set.copyOf(record.getTask().getNestedVolumesList()),
                 record.getTask().getCoveredDirectoriesList().stream()
+                        .filter(covered -> !filled.contains(covered.getTarget()))
                         .collect(Collectors.toMap(
                                 CoveredDirectories::getTarget,
                                 covered -> Set.copyOf(covered.getPathsList()),

@@ -1,7 +1,9 @@
 package org.skep.agent.task;
 
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import org.skep.agent.state.TaskRecord;
 import org.skep.agent.support.DriverRegistry;
 import org.skep.agent.volume.NodeVolumes;
@@ -30,9 +32,19 @@ record SourceInspector(DriverRegistry drivers, NodeVolumes volumes) {
     /**
      * Call this after the task's volumes are mounted, and before the runtime can create a missing source.
      *
+     * @return the normalized targets of the sources that have no files
      * @throws SkepException {@code SOURCE_MISSING} if the task would start without its data
      */
-    void check(TaskRecord record) throws InterruptedException {
+    Set<String> check(TaskRecord record) throws InterruptedException {
+        for (ExpectedDirectory expected : record.task().getExpectedDirectoriesList()) {
+            if (!expected.getNestedPath().isEmpty()) {
+                Found nested = inspectPath(expected.getNestedPath());
+                if (HostPaths.isUnmounted(expected.getDirectory(), nested.directory())) {
+                    requirePresent(nested, expected.getDirectory());
+                }
+            }
+        }
+        Set<String> empty = new HashSet<>();
         for (Mount mount : record.task().getSpec().getContainer().getMountsList()) {
             Optional<Found> found = inspect(record, mount);
             for (ExpectedDirectory expected : record.task().getExpectedDirectoriesList()) {
@@ -41,7 +53,11 @@ record SourceInspector(DriverRegistry drivers, NodeVolumes volumes) {
                 }
             }
             found.ifPresent(source -> store(record, mount, source));
+            found.filter(source ->
+                            source.state() == HostPathState.PATH_EMPTY || source.state() == HostPathState.PATH_MISSING)
+                    .ifPresent(source -> empty.add(HostPaths.normalize(mount.getTarget())));
         }
+        return empty;
     }
 
     /** Adds the directories that the start has created, or that an earlier version has not reported. */
@@ -79,6 +95,10 @@ record SourceInspector(DriverRegistry drivers, NodeVolumes volumes) {
         }
     }
 
+    private Found inspectPath(String path) throws InterruptedException {
+        return new Found(path, volumes.describe(Path.of(path)), volumes.directoryOfPath(Path.of(path)));
+    }
+
     /** Returns empty for a mount that is not a source. */
     private Optional<Found> inspect(TaskRecord record, Mount mount) throws InterruptedException {
         Driver driver = mount.getVolumeOptions().getDriverConfig();
@@ -86,8 +106,7 @@ record SourceInspector(DriverRegistry drivers, NodeVolumes volumes) {
         Optional<String> hostPath = (mount.getType() == Mount.Type.BIND ? Optional.of(name) : HostPaths.device(driver))
                 .filter(path -> path.startsWith("/") && !BindMounts.isSystemPath(path));
         if (hostPath.isPresent()) {
-            Path path = Path.of(hostPath.get());
-            return Optional.of(new Found(hostPath.get(), volumes.describe(path), volumes.directoryOfPath(path)));
+            return Optional.of(inspectPath(hostPath.get()));
         }
         if (mount.getType() != Mount.Type.VOLUME || name.isEmpty()) {
             return Optional.empty();

@@ -239,4 +239,17 @@ class ImageVolumesTest {
     private static ImageVolumeOptions afterCovering(String... paths) {
         return new ImageVolumeOptions(Map.of(), Set.of("/db"), Set.of(), Map.of("/db", Set.of(paths)));
     }
+
+    @Test
+    void anEmptyVolumeBelowAReadOnlyMountWithoutAWriterIsWritable() throws Exception {
+        Path source = Path.of(bind().source());
+        Files.createDirectories(source.resolve("main/data"));
+        Files.createDirectories(source.resolve("code"));
+        TaskMount readOnly = new TaskMount(
+                TaskMount.Type.BIND, source.toString(), "/db", true, TaskMount.Propagation.RPRIVATE, 0, 0, false);
+
+        TaskController task = run(task("touch /db/main/data/cache && echo written", readOnly), IN_SOURCE);
+
+        assertThat(log(task)).containsExactly("written");
+    }
 }

@@ -24,7 +24,7 @@ record NestedRecords(List<Volume> records, Set<String> leftNodeIds) {
     /** @param newNodeId empty for {@code --start-empty} */
     static NestedRecords of(View view, Volume path, Optional<Service> service, String newNodeId) {
         return new NestedRecords(
-                new NestedPaths(view).records(path),
+                new NestedPaths(view).records(path).toList(),
                 NestedPaths.singleLocations(path).stream()
                         .filter(location -> service.map(Names::of)
                                 .map(location::containsServices)

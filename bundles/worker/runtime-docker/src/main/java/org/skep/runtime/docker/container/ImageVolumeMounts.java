@@ -41,7 +41,10 @@ final class ImageVolumeMounts {
 
     /** Whether a container can lack a mount. Otherwise the container need not be inspected. */
     boolean mayApply() {
-        return !options.inherited().isEmpty() || !sources.isEmpty();
+        return !options.inherited().isEmpty()
+                || !options.nestedTargets().isEmpty()
+                || !options.coveredPaths().isEmpty()
+                || sources.values().stream().anyMatch(source -> !source.readOnly());
     }
 
     /**
@@ -80,7 +83,7 @@ final class ImageVolumeMounts {
         }
         TaskMount source = parent == null ? null : sources.get(parent.toString());
         if (source == null
-                || isFilledByImage(container, source, parent, target)
+                || staysAnonymous(container, source, parent, target)
                 || !probe.createMountPoint(task, container.imageId(), source, target)) {
             return Optional.empty();
         }
@@ -104,14 +107,17 @@ final class ImageVolumeMounts {
     }
 
     /** Files alone do not show that the source has data, because the engine fills a new volume from the image. */
-    private boolean isFilledByImage(ContainerVolumes container, TaskMount source, Path parent, Path target)
+    private boolean staysAnonymous(ContainerVolumes container, TaskMount source, Path parent, Path target)
             throws InterruptedException {
+        if (options.nestedTargets().contains(target.toString())) {
+            return false;
+        }
         Set<String> covered = options.coveredPaths().get(parent.toString());
-        boolean wasUsed =
+        boolean isUsed =
                 covered != null && covered.stream().map(parent::resolve).noneMatch(target::startsWith);
-        return !options.nestedTargets().contains(target.toString())
-                && probe.hasFiles(task, container.imageId(), target.toString())
-                && !(wasUsed && probe.hasFiles(task, container.imageId(), source, target));
+        return source.readOnly() && !isUsed
+                || probe.hasFiles(task, container.imageId(), target.toString())
+                        && !(isUsed && probe.hasFiles(task, container.imageId(), source, target));
     }
 
     private static TaskMount bind(Path directory, Path target, boolean readOnly) {
