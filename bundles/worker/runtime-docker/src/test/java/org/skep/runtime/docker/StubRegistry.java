@@ -121,7 +121,7 @@ public final class StubRegistry implements AutoCloseable {
         }
         requests.incrementAndGet();
         String path = request[1];
-        byte[] body = path.startsWith("/v2/one/manifests/") ? manifest : blobs.get(path.replaceFirst(".*/", ""));
+        byte[] body = path.matches("/v2/(.+/)?one/manifests/.*") ? manifest : blobs.get(path.replaceFirst(".*/", ""));
         String status = body == null ? "404 Not Found" : "200 OK";
         String type = body == manifest ? MANIFEST : "application/json";
         byte[] content = body == null ? NONE : body;

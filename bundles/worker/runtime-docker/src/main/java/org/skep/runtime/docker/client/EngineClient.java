@@ -1,21 +1,14 @@
 package org.skep.runtime.docker.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.DockerClientDelegate;
-import com.github.dockerjava.api.model.AuthConfig;
 import com.github.dockerjava.core.DefaultDockerClientConfig;
 import com.github.dockerjava.core.DockerClientImpl;
 import com.github.dockerjava.core.RemoteApiVersion;
 import com.github.dockerjava.httpclient5.ApacheDockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
-import java.util.Map;
 import javax.net.ssl.SSLContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -76,37 +69,10 @@ public final class EngineClient extends DockerClientDelegate implements DockerHt
         return transport().execute(Request.builder().from(request).path(path).build());
     }
 
-    /** Returns the logins that {@code docker login} has stored for the daemon's user, by registry address. */
-    public Map<String, AuthConfig> hostLogins() {
-        return new DefaultDockerClientConfig.Builder()
-                .withDockerHost(address.uri().toString())
-                .withDockerConfig(dockerConfigDirectory())
-                .build()
-                .getAuthConfigurations()
-                .getConfigs();
-    }
-
-    /** Returns the proxies that {@code docker build} would give to {@code RUN} steps; a missing node if none are set. */
-    public JsonNode hostProxies() {
-        String directory = dockerConfigDirectory();
-        try {
-            return directory == null
-                    ? MissingNode.getInstance()
-                    : new ObjectMapper()
-                            .readTree(Path.of(directory, "config.json").toFile())
-                            .path("proxies");
-        } catch (IOException e) {
-            // The exception may quote a login.
-            LOG.warn("Builds use no proxy, because {}/config.json cannot be read", directory);
-            return MissingNode.getInstance();
-        }
-    }
-
     private DockerClient connect(RemoteApiVersion negotiated) {
         // Avoid the default builder, which would let DOCKER_* variables override the node's configuration.
         var config = new DefaultDockerClientConfig.Builder()
                 .withDockerHost(address.uri().toString())
-                .withDockerConfig(dockerConfigDirectory())
                 .withApiVersion(negotiated)
                 .build();
         return DockerClientImpl.getInstance(config, transport());
@@ -131,17 +97,6 @@ public final class EngineClient extends DockerClientDelegate implements DockerHt
      */
     private static SSLContext placeholderSslContext() throws NoSuchAlgorithmException {
         return SSLContext.getInstance("TLS");
-    }
-
-    /**
-     * The directory where {@code docker login} stores credentials, or null if it has no readable {@code config.json}.
-     */
-    private static String dockerConfigDirectory() {
-        String configuredDirectory = System.getenv("DOCKER_CONFIG");
-        Path directory = configuredDirectory == null || configuredDirectory.isEmpty()
-                ? Path.of(System.getProperty("user.home"), ".docker")
-                : Path.of(configuredDirectory);
-        return Files.isReadable(directory.resolve("config.json")) ? directory.toString() : null;
     }
 
     /** Does nothing, because the client is shared. */

@@ -1,6 +1,9 @@
 package org.skep.runtime.docker.image;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.exception.BadRequestException;
 import com.github.dockerjava.api.exception.NotFoundException;
@@ -9,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +44,6 @@ public final class EngineImages implements NodeImages, ImagePusher {
 
     private static final Duration PULL_IDLE_TIMEOUT = Duration.ofSeconds(90);
 
-    private final EngineClient client;
     private final EngineGateway engine;
     private final SwarmImageTransfer swarmImages;
     private final Optional<PulledImages> pulled;
@@ -64,7 +67,6 @@ public final class EngineImages implements NodeImages, ImagePusher {
             Optional<PulledImages> pulled,
             Map<String, String> nodeLabels,
             Supplier<Optional<Path>> buildx) {
-        this.client = client;
         this.pulled = pulled;
         this.nodeLabels = nodeLabels;
         this.buildx = buildx;
@@ -201,15 +203,17 @@ public final class EngineImages implements NodeImages, ImagePusher {
         rejectReservedTags(build.tags());
         BuildCache cache = new BuildCache(engine, pulled, BuildCache.limit(nodeLabels));
         engine.probe();
-        Map<String, AuthConfig> logins = new HashMap<>(client.hostLogins());
-        registryAuths.forEach((host, auth) ->
-                logins.put(host.isEmpty() ? AuthConfig.DEFAULT_SERVER_ADDRESS : host, ImagePuller.decodeAuth(auth)));
+        HostDockerConfig host = HostDockerConfig.read();
+        Map<String, AuthConfig> logins = new HashMap<>();
+        host.logins().forEach((registry, auth) -> logins.put(registry, decodeAuth(auth)));
+        registryAuths.forEach((registry, auth) ->
+                logins.put(registry.isEmpty() ? AuthConfig.DEFAULT_SERVER_ADDRESS : registry, decodeAuth(auth)));
         Optional<Path> program = buildx.get().filter(found -> Buildx.supports(build));
         BuildProgress progress = new BuildProgress(output);
         List<String> builtImages = new ArrayList<>();
         try (progress) {
             if (program.isPresent()) {
-                new Buildx(program.get(), engine.address(), client.hostProxies()).build(build, logins, output);
+                new Buildx(program.get(), engine.address(), host.proxies()).build(build, logins, output);
                 builtImages.add(build.tags().get(0));
             } else {
                 new ClassicBuilder(engine).build(build, logins, progress);
@@ -217,6 +221,20 @@ public final class EngineImages implements NodeImages, ImagePusher {
         } finally {
             builtImages.addAll(progress.stageImages());
             cache.trim(builtImages, program.isPresent());
+        }
+    }
+
+    /** The engine also ignores the case of the keys. */
+    private static AuthConfig decodeAuth(String registryAuth) {
+        try {
+            return JsonMapper.builder()
+                    .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
+                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    .build()
+                    .readValue(Base64.getUrlDecoder().decode(registryAuth), AuthConfig.class);
+        } catch (IOException | IllegalArgumentException e) {
+            throw SkepException.state(
+                    "CREDENTIALS_DAMAGED", "the credentials for the image's registry cannot be read", "log in again");
         }
     }
 }

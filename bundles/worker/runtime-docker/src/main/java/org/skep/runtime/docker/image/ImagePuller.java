@@ -1,16 +1,15 @@
 package org.skep.runtime.docker.image;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.github.dockerjava.api.command.PullImageCmd;
 import com.github.dockerjava.api.exception.DockerException;
-import com.github.dockerjava.api.model.AuthConfig;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +18,8 @@ import java.util.concurrent.TimeoutException;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.SwarmImageName;
+import org.skep.api.util.Threads;
+import org.skep.runtime.docker.client.EngineConnection;
 import org.skep.runtime.docker.client.EngineErrors;
 import org.skep.runtime.docker.client.EngineGateway;
 import org.slf4j.Logger;
@@ -29,8 +30,7 @@ public final class ImagePuller {
 
     private static final Logger LOG = LoggerFactory.getLogger(ImagePuller.class);
 
-    private static final ObjectMapper JSON =
-            new ObjectMapper().configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false);
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     /**
      * The timeout for the first progress message of a refresh. It is short, because the local image can be used
@@ -205,16 +205,32 @@ public final class ImagePuller {
     private void download(String image, String source, String registryAuth, Duration startTimeout)
             throws InterruptedException {
         LOG.info("Pulling {}", image);
-        try (PullProgress progress = new PullProgress(startTimeout, idleTimeout)) {
-            // Without a tag, the engine would pull all tags.
-            PullImageCmd command = engine.call(client -> client.pullImageCmd(RegistryClient.withDefaultTag(source)));
-            if (!registryAuth.isEmpty()) {
-                command.withAuthConfig(decodeAuth(registryAuth));
-            }
-            command.exec(progress);
+        // Without a tag, the engine would pull all tags. The library's command refuses valid names, and changes logins.
+        String path = "/images/create?fromImage="
+                + URLEncoder.encode(RegistryClient.withDefaultTag(source), StandardCharsets.UTF_8);
+        Map<String, String> headers = HostDockerConfig.authHeaders(source, registryAuth);
+        PullProgress progress = new PullProgress(startTimeout, idleTimeout);
+        Thread reader = Threads.start("pull", () -> read(path, headers, progress));
+        try {
             await(progress, image);
+        } finally {
+            // This closes the connection, which cancels the pull.
+            reader.interrupt();
         }
         LOG.info("Pulled {}", image);
+    }
+
+    private void read(String path, Map<String, String> headers, PullProgress progress) {
+        try (EngineConnection connection = engine.open("POST", path, headers, "");
+                MappingIterator<JsonNode> messages =
+                        JSON.readerFor(JsonNode.class).readValues(connection.responseBody())) {
+            while (messages.hasNextValue()) {
+                progress.onNext(messages.nextValue());
+            }
+            progress.onComplete();
+        } catch (IOException | RuntimeException e) {
+            progress.onError(e);
+        }
     }
 
     private void await(PullProgress progress, String image) throws InterruptedException {
@@ -223,22 +239,12 @@ public final class ImagePuller {
         } catch (SkepException e) {
             // The cause may be an unavailable engine instead of the registry, so check the engine.
             engine.probe();
-            // The client wraps the exception if the connection breaks before the response begins.
             for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
                 if (cause instanceof IOException broken) {
                     throw engine.unavailable(EngineErrors.toLine(broken), broken);
                 }
             }
             throw e;
-        }
-    }
-
-    static AuthConfig decodeAuth(String registryAuth) {
-        try {
-            return JSON.readValue(Base64.getUrlDecoder().decode(registryAuth), AuthConfig.class);
-        } catch (IOException | IllegalArgumentException e) {
-            throw SkepException.state(
-                    "CREDENTIALS_DAMAGED", "the credentials for the image's registry cannot be read", "log in again");
         }
     }
 }

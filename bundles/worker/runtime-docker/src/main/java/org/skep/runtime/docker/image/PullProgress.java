@@ -1,13 +1,8 @@
 package org.skep.runtime.docker.image;
 
-import com.github.dockerjava.api.async.ResultCallback;
-import com.github.dockerjava.api.model.PullResponseItem;
-import com.github.dockerjava.api.model.ResponseItem.ProgressDetail;
-import java.io.Closeable;
-import java.io.IOException;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,16 +10,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.skep.runtime.docker.client.EngineErrors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Monitors the progress of a pull. Repeated messages do not count as progress, because some engines keep repeating the
  * last message during a stall.
  */
-final class PullProgress implements ResultCallback<PullResponseItem> {
-
-    private static final Logger LOG = LoggerFactory.getLogger(PullProgress.class);
+final class PullProgress {
 
     /**
      * Some engines send nothing while they extract a layer. This timeout is enough to extract 18 GB to a slow memory
@@ -36,7 +27,7 @@ final class PullProgress implements ResultCallback<PullResponseItem> {
     private static final Set<String> DOWNLOADING_STATUSES =
             Set.of("Pulling fs layer", "Waiting", "Downloading", "Verifying Checksum");
 
-    private record LayerProgress(String status, Long bytesDone) {}
+    private record LayerProgress(String status, long bytesDone) {}
 
     /**
      * Progress, a failure or the end of the pull. {@code error} is an error that the engine reported, and {@code cause}
@@ -48,8 +39,6 @@ final class PullProgress implements ResultCallback<PullResponseItem> {
     private final Duration idleTimeout;
     private final Map<String, LayerProgress> layers = new ConcurrentHashMap<>();
     private final BlockingQueue<PullEvent> events = new LinkedBlockingQueue<>();
-    private volatile Closeable stream;
-    private volatile boolean closed;
 
     /**
      * @param startTimeout how long to wait for the first message
@@ -94,47 +83,24 @@ final class PullProgress implements ResultCallback<PullResponseItem> {
         return DOWNLOADING_STATUSES.contains(status) || status.startsWith("Retrying");
     }
 
-    @Override
-    public void onStart(Closeable started) {
-        stream = started;
-        if (closed) {
-            close();
-        }
-    }
-
-    @Override
-    public void onNext(PullResponseItem item) {
-        if (item.getErrorDetail() != null) {
-            events.add(new PullEvent(false, item.getErrorDetail().getMessage(), null));
+    void onNext(JsonNode message) {
+        if (message.has("errorDetail")) {
+            events.add(new PullEvent(false, message.at("/errorDetail/message").asText(), null));
             return;
         }
-        ProgressDetail detail = item.getProgressDetail();
         LayerProgress progress = new LayerProgress(
-                Objects.requireNonNullElse(item.getStatus(), ""), detail == null ? null : detail.getCurrent());
-        if (!progress.equals(layers.put(Objects.requireNonNullElse(item.getId(), ""), progress))) {
+                message.path("status").asText(),
+                message.at("/progressDetail/current").asLong());
+        if (!progress.equals(layers.put(message.path("id").asText(), progress))) {
             events.add(new PullEvent(false, null, null));
         }
     }
 
-    @Override
-    public void onError(Throwable failure) {
+    void onError(Throwable failure) {
         events.add(new PullEvent(true, null, failure));
     }
 
-    @Override
-    public void onComplete() {
+    void onComplete() {
         events.add(new PullEvent(true, null, null));
-    }
-
-    @Override
-    public void close() {
-        closed = true;
-        try {
-            if (stream != null) {
-                stream.close();
-            }
-        } catch (IOException e) {
-            LOG.debug("Cannot close the pull stream", e);
-        }
     }
 }

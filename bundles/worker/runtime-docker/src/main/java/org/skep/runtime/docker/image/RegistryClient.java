@@ -1,14 +1,10 @@
 package org.skep.runtime.docker.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.UnauthorizedException;
-import com.github.dockerjava.api.model.AuthConfig;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.skep.api.ErrorCodes;
@@ -21,13 +17,10 @@ import org.skep.runtime.docker.client.EngineGateway;
 /** Queries registries through the engine. */
 public record RegistryClient(EngineGateway engine) {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     /** Resolves a reference to its current digest. */
     public ResolvedImage resolve(String image, String registryAuth) throws InterruptedException {
         String reference = withDefaultTag(validate(image));
-        String auth = registryAuth.isEmpty() ? findHostLogin(reference) : registryAuth;
-        Map<String, String> headers = auth.isEmpty() ? Map.of() : Map.of("X-Registry-Auth", auth);
+        Map<String, String> headers = HostDockerConfig.authHeaders(reference, registryAuth);
         try {
             JsonNode found = engine.call(client -> engine.raw().get("/distribution/" + reference + "/json", headers));
             String digest = found.at("/Descriptor/digest").asText();
@@ -36,15 +29,6 @@ public record RegistryClient(EngineGateway engine) {
         } catch (DockerException e) {
             throw SkepException.external("IMAGE_UNRESOLVED", EngineErrors.toLine(e), "", e);
         }
-    }
-
-    /** Returns the login that a pull of the image would use. The engine does not store logins. */
-    private String findHostLogin(String reference) throws InterruptedException {
-        AuthConfig login = engine.call(client -> client.pullImageCmd(reference).getAuthConfig());
-        return login == null
-                ? ""
-                : Base64.getUrlEncoder()
-                        .encodeToString(JSON.valueToTree(login).toString().getBytes(StandardCharsets.UTF_8));
     }
 
     /**

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.github.dockerjava.api.model.PullResponseItem;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -24,7 +24,7 @@ class PullProgressTest {
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void timesOutWhenProgressRepeats() throws Exception {
         ScheduledExecutorService engine = Executors.newSingleThreadScheduledExecutor();
-        PullResponseItem item = item("a", "Downloading", 3_000_000);
+        JsonNode item = item("a", "Downloading", 3_000_000);
         engine.scheduleAtFixedRate(() -> progress.onNext(item), 0, 20, TimeUnit.MILLISECONDS);
         try {
             assertThatThrownBy(() -> progress.await("one:1"))
@@ -49,11 +49,11 @@ class PullProgressTest {
         assertThat(progress.timeout()).isEqualTo(IDLE_TIMEOUT);
     }
 
-    private static PullResponseItem item(String layer, String status, long current) throws JsonProcessingException {
+    private static JsonNode item(String layer, String status, long current) throws JsonProcessingException {
         return new ObjectMapper()
                 .readValue(
                         "{\"id\":\"" + layer + "\",\"status\":\"" + status + "\",\"progressDetail\":{\"current\":"
                                 + current + "}}",
-                        PullResponseItem.class);
+                        JsonNode.class);
     }
 }

@@ -167,4 +167,57 @@ class RegistryClientTest {
             client.removeImageCmd(registry.image()).exec();
         }
     }
+
+    /** docker-py sends these keys if a credential helper has the login. */
+    @Test
+    void pullsWithALoginWhoseKeysHaveCapitals() throws Exception {
+        try (StubRegistry registry = new StubRegistry("anna:secret")) {
+            String json = "{\"Username\":\"anna\",\"Password\":\"secret\",\"ServerAddress\":\"%s\"}"
+                    .formatted(registry.host());
+
+            assertPulls(
+                    client,
+                    registry.image(),
+                    Base64.getUrlEncoder().encodeToString(json.getBytes(StandardCharsets.UTF_8)));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"my--team", "my__team"})
+    void acceptsEachNameThatTheEngineAccepts(String team) throws Exception {
+        try (StubRegistry registry = new StubRegistry()) {
+            assertPulls(client, registry.host() + "/" + team + "/one:1", "");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "{\"auths\": {\"other.example\": {\"auth\": \"\"}}}"})
+    void usesALoginOfTheHostFromAfterTheStart(String earlier, @TempDir Path home) throws Exception {
+        String realHome = System.setProperty("user.home", home.toString());
+        Path file = Files.createDirectory(home.resolve(".docker")).resolve("config.json");
+        Files.writeString(file, earlier);
+        EngineClient started = LocalEngine.client();
+        try (StubRegistry open = new StubRegistry();
+                StubRegistry registry = new StubRegistry("anna:secret")) {
+            assertPulls(started, open.image(), "");
+
+            String login = Base64.getEncoder().encodeToString("anna:secret".getBytes(StandardCharsets.UTF_8));
+            Files.writeString(
+                    file, "{\"auths\": {\"https://%s/v1/\": {\"auth\": \"%s\"}}}".formatted(registry.host(), login));
+
+            assertPulls(started, registry.image(), "");
+        } finally {
+            System.setProperty("user.home", realHome);
+            started.deactivate();
+        }
+    }
+
+    private static void assertPulls(EngineClient client, String image, String auth) throws InterruptedException {
+        EngineGateway engine = new EngineGateway(client, LocalEngine.ADDRESS);
+        assertThat(new RegistryClient(engine).resolve(image, auth).reference()).startsWith(image + "@sha256:");
+        new ImagePuller(engine, Duration.ofSeconds(30)).pull(image, auth);
+        assertThat(engine.raw().inspect("images", image).path("RepoTags").toString())
+                .contains(image);
+        client.removeImageCmd(image).exec();
+    }
 }
