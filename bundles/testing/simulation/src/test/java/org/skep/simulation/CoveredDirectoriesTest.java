@@ -6,10 +6,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.skep.protocol.Task;
 import org.skep.protocol.volume.CoveredDirectories;
 import org.skep.store.volume.VolumeUse;
 
-/** What a task receives about the directories of its source that an image's volume may cover. */
+/** Tests which directories of a task's source an image's volume may cover. */
 class CoveredDirectoriesTest extends StackFixture {
     private static final String PLAIN = "volumes: ['data:/files/']";
     private static final String COVERED = "volumes: ['data:/files', /files/tmp]";
@@ -26,13 +27,24 @@ class CoveredDirectoriesTest extends StackFixture {
     }
 
     @Test
-    void newServiceMayCoverOnlyWhatEarlierServicesHaveCovered() {
+    void tasksOfOtherServicesDoNotCount() {
+        String db = db("db", PLAIN);
+        start(db);
+
+        apply(db + db("app", PLAIN));
+
+        assertThat(covered("app")).isEmpty();
+    }
+
+    @Test
+    void recordOutlastsTheService() {
         start(db("db", COVERED));
         run("service rm app_db");
+        world.time.advance(10);
 
-        apply(db("renamed", PLAIN));
+        apply(db("db", PLAIN));
 
-        assertThat(covered("renamed")).contains(List.of("tmp"));
+        assertThat(covered("db")).contains(List.of("tmp"));
     }
 
     @Test
@@ -47,12 +59,13 @@ class CoveredDirectoriesTest extends StackFixture {
     }
 
     @Test
-    void parentOfAWrittenPathCountsAsUsed() {
+    void onlyTheWrittenSubdirectoryOfAPathIsPartOfTheSource() {
         start(db("db", "volumes: ['/srv/app/data:/files/data']"));
 
         apply(db("db", "volumes: ['/srv/app:/files']"));
 
-        assertThat(covered("db")).contains(List.of());
+        assertThat(covered("db")).isEmpty();
+        assertThat(task("db").getNestedVolumesList()).containsExactly("/files/data");
     }
 
     @Test
@@ -71,15 +84,17 @@ class CoveredDirectoriesTest extends StackFixture {
         world.time.advance(20);
     }
 
-    private Optional<List<String>> covered(String service) {
+    private Task task(String service) {
         String id =
                 world.view().services().named("app_" + service).orElseThrow().getId();
         return world.view().tasks().ofService(id).stream()
                 .filter(task -> VolumeUse.isActive(task) && VolumeUse.hasStarted(task))
                 .findFirst()
-                .orElseThrow()
-                .getCoveredDirectoriesList()
-                .stream()
+                .orElseThrow();
+    }
+
+    private Optional<List<String>> covered(String service) {
+        return task(service).getCoveredDirectoriesList().stream()
                 .filter(covered -> covered.getTarget().equals("/files"))
                 .findFirst()
                 .map(CoveredDirectories::getPathsList);

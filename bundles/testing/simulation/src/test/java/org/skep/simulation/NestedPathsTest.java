@@ -276,10 +276,10 @@ class NestedPathsTest extends StackFixture {
     void waitForAMissingSubdirectoryNamesTheParentAndTheCommand() {
         start(db("db", mount("/srv/app")));
         first.write("/srv/app", first.open("/srv/app").with("rows"));
-        run("service rm app_db");
         second.write("/srv/app/new", second.open("/srv/app/new").with("rows"));
 
-        deploy(db("next", "volumes: [{type: bind, source: /srv/app/new, target: /files}]"));
+        deploy(db("db", mount("/srv/app"))
+                + db("next", "volumes: [{type: bind, source: /srv/app/new, target: /files}]"));
         world.time.advance(20);
 
         assertThat(hostsOf("next")).isEmpty();
@@ -341,5 +341,25 @@ class NestedPathsTest extends StackFixture {
         world.time.advance(20);
 
         assertThat(hostsOf("next")).containsExactly("host2");
+    }
+
+    @Test
+    void removedWriterOfAParentBindsOnlyTheSubdirectoriesThatHaveFiles() {
+        start(db("db", mount("/srv/all")));
+        first.write("/srv/all", first.open("/srv/all").with("files"));
+        first.write("/srv/all/kept", first.open("/srv/all/kept").with("rows"));
+        run("service rm app_db");
+        first.open("/srv/all/other");
+        second.write("/srv/all/other", second.open("/srv/all/other").with("rows"));
+
+        deploy(db("other", mount("/srv/all/other"))
+                + db("logs", mount("/srv/all/logs") + ", deploy: {replicas: 3}")
+                + db("kept", mount("/srv/all/kept") + ", deploy: {replicas: 2}"));
+        world.time.advance(20);
+
+        assertThat(hostsOf("other")).containsExactly("host2");
+        assertThat(hostsOf("logs")).containsExactlyInAnyOrder("host1", "host2", "host3");
+        assertThat(hostsOf("kept")).containsExactly("host1", "host1");
+        assertThat(row("kept").getRemedy()).contains("shares files with /srv/all");
     }
 }

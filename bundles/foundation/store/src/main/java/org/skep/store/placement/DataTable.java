@@ -39,6 +39,7 @@ import org.skep.store.View;
 import org.skep.store.volume.DataNode;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.MountKind;
+import org.skep.store.volume.NestedPaths;
 import org.skep.store.volume.Source;
 import org.skep.store.volume.SourceGroup;
 import org.skep.store.volume.SourceRecords;
@@ -285,7 +286,13 @@ public final class DataTable {
         } else if (row.getUpdate() != Result.WAITS && hasTwoWriters) {
             row.setUpdate(Result.TWO_WRITERS);
         }
-        return row.setRemedy(result.waitReason().orElseGet(() -> DataRemedies.of(row, source, sources.isGlobal(task))))
+        String note = source.filter(Source::isRequired)
+                .map(path -> new NestedPaths(draft).describe(path.volume()))
+                .filter(text -> !text.isEmpty())
+                .map(text -> "the path" + text + " is on one node; ")
+                .orElse("");
+        return row.setRemedy(result.waitReason()
+                        .orElseGet(() -> note + DataRemedies.of(row, source, sources.isGlobal(task))))
                 .build();
     }
 

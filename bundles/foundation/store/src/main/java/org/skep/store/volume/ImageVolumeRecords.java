@@ -1,13 +1,14 @@
 package org.skep.store.volume;
 
 import java.util.Comparator;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.skep.protocol.AnonymousVolume;
 import org.skep.protocol.HostPaths;
 import org.skep.protocol.Mount;
+import org.skep.protocol.Names;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
@@ -24,29 +25,29 @@ public final class ImageVolumeRecords {
         Task.Builder result = task.toBuilder();
         for (Source source : new Sources(view).of(task)) {
             result.addAllNestedVolumes(source.volume().getNestedVolumesList());
-            if (isUsed(task, source, view)) {
-                Map<String, CoveredDirectories> all = source.volume().getCoveredDirectoriesMap();
-                CoveredDirectories own = all.get(Sources.serviceName(task));
-                result.addCoveredDirectories(CoveredDirectories.newBuilder()
-                        .setTarget(target(source))
-                        .addAllPaths((own == null ? all.values().stream() : Stream.of(own))
-                                .flatMap(covered -> covered.getPathsList().stream())
-                                .distinct()
-                                .toList()));
-            }
+            String prefix = source.name() + "/";
+            new NestedPaths(view)
+                    .writtenRecords(source.volume()).stream()
+                            .map(Names::of)
+                            .filter(path -> path.startsWith(prefix))
+                            .forEach(path ->
+                                    result.addNestedVolumes(target(source) + "/" + path.substring(prefix.length())));
+            findCovered(task, source, view)
+                    .ifPresent(covered ->
+                            result.addCoveredDirectories(covered.toBuilder().setTarget(target(source))));
         }
         return result.build();
     }
 
-    private static boolean isUsed(Task task, Source source, View view) {
+    /** The tasks of other services say nothing about a directory, which may have only a copy of an image's files. */
+    private static Optional<CoveredDirectories> findCovered(Task task, Source source, View view) {
         Volume volume = source.volume();
-        boolean isWritten = volume.getCoveredDirectoriesMap().keySet().stream()
-                        .anyMatch(name -> !source.mount().getReadonly() || !name.equals(Sources.serviceName(task)))
-                || !new NestedPaths(view).writtenRecords(volume).isEmpty();
-        // A reader can start before the writer.
-        return source.mount().getReadonly()
-                ? source.kind() != MountKind.NO_DATA && (isWritten || new Sources(view).hasWriter(volume))
-                : isWritten;
+        if (!source.mount().getReadonly()) {
+            return Optional.ofNullable(volume.getCoveredDirectoriesMap().get(Sources.serviceName(task)));
+        }
+        boolean hasWriter = source.kind() != MountKind.NO_DATA
+                && (source.isPath() || volume.getCoveredDirectoriesCount() > 0 || new Sources(view).hasWriter(volume));
+        return Optional.of(CoveredDirectories.getDefaultInstance()).filter(any -> hasWriter);
     }
 
     static void update(Transaction tx, Task task) {

@@ -17,6 +17,7 @@ import org.skep.store.View;
 
 /** Finds the records and the users of a host path's parents and subdirectories, which have some of the same files. */
 public record NestedPaths(View view) {
+    private static final int MAX_NAMED_PATHS = 3;
     private static final String AT = "at ";
     private static final String BELOW = "below ";
     private static final TableIndex<Service> SERVICES =
@@ -39,7 +40,12 @@ public record NestedPaths(View view) {
 
     /** Returns the records that apply to the path. */
     public List<Volume> writtenRecords(Volume record) {
-        return records(record).filter(NestedPaths::isWritten).toList();
+        return records(record)
+                .filter(NestedPaths::isWritten)
+                .filter(other -> !record.getHostPath().getUnrelatedParentsList().contains(Names.of(other))
+                        || new VolumeUse(view).users(other).anyMatch(user -> !user.mount()
+                                .getReadonly()))
+                .toList();
     }
 
     /** Returns whether the host path has data that a service has written, and has required on one node. */
@@ -52,12 +58,14 @@ public record NestedPaths(View view) {
                                 !record.getHostPath().getPassiveServicesList().contains(name));
     }
 
-    /** Returns a note for a message about a path to which only these records apply; otherwise an empty text. */
+    /** Returns a note for a message about the path; an empty text if no other record applies. */
     public String describe(Volume record) {
-        List<Volume> written = writtenRecords(record);
-        return written.isEmpty() || !VolumeLocations.records(record).isEmpty()
-                ? ""
-                : " (which shares files with " + Names.of(written.get(0)) + ")";
+        List<String> paths = writtenRecords(record).stream()
+                .map(Names::of)
+                .sorted()
+                .limit(MAX_NAMED_PATHS)
+                .toList();
+        return paths.isEmpty() ? "" : " (which shares files with " + String.join(", ", paths) + ")";
     }
 
     /** Returns the locations of these records, except on the nodes whose data of the path the operator has given up. */

@@ -110,7 +110,8 @@ public record SourceGroup(View view) {
                         other -> VolumeLocations.isSameDirectory(complete.get(0).getData(), other.getData()));
         return isOneDirectory
                 ? new DataNode.Recorded(first, complete)
-                : new DataNode.Undecided(VolumeLocations.describe(first) + " has separate data on nodes "
+                : new DataNode.Undecided(VolumeLocations.describe(first) + new NestedPaths(view).describe(first)
+                        + " has separate data on nodes "
                         + nodeNames(complete) + (hasConstraints(task) ? "; " : "; add a constraint, or ")
                         + chooseAdvice(task, first));
     }

@@ -212,10 +212,11 @@ class ImageVolumesTest {
         docker("run", "--rm", "--network=none", "-v", NAME + ":/source", "busybox", "sh", "-c", script);
         TaskMount source = TaskMount.of(namedVolume().volume().orElseThrow(), "", "/db", readOnly, true);
 
-        TaskController task = run(task("ls /db/code/* /db/main/data/*", source), afterCovering());
+        TaskController task = run(task("ls -d /db/code/* /db/main/data/*", source), afterCovering());
 
-        assertThat(log(task)).containsExactly("/db/code/row", "/db/main/data/row");
-        assertThat(task.anonymousMounts(Set.of())).isEmpty();
+        // A reader keeps the image's files, because the source may have only an old copy of those files.
+        assertThat(log(task)).containsExactly(readOnly ? "/db/code/sub" : "/db/code/row", "/db/main/data/row");
+        assertThat(task.anonymousMounts(Set.of())).hasSize(readOnly ? 1 : 0);
     }
 
     @Test

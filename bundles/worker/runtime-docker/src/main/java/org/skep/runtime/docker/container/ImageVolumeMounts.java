@@ -115,9 +115,11 @@ final class ImageVolumeMounts {
         Set<String> covered = options.coveredPaths().get(parent.toString());
         boolean isUsed =
                 covered != null && covered.stream().map(parent::resolve).noneMatch(target::startsWith);
-        return source.readOnly() && !isUsed
-                || probe.hasFiles(task, container.imageId(), target.toString())
-                        && !(isUsed && probe.hasFiles(task, container.imageId(), source, target));
+        if (source.readOnly()) {
+            return !isUsed || probe.hasFiles(task, container.imageId(), target.toString());
+        }
+        return probe.hasFiles(task, container.imageId(), target.toString())
+                && !(isUsed && probe.hasFiles(task, container.imageId(), source, target));
     }
 
     private static TaskMount bind(Path directory, Path target, boolean readOnly) {
