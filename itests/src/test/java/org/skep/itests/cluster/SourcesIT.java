@@ -143,7 +143,7 @@ class SourcesIT {
     }
 
     @Test
-    void volumeThatALaterImageAddsDoesNotCoverTheData() {
+    void volumeThatALaterImageAddsCoversTheSourceOnlyIfTheImageHasFilesThere() {
         String service =
                 "app: {image: '%s', command: [sleep, '600'], init: true, volumes: ['data:/var/lib/postgresql'],"
                         + " deploy: {" + ON_WORKER + "}}";
@@ -151,8 +151,13 @@ class SourcesIT {
         swarm.skep("task exec added_app.1 mkdir -p /var/lib/postgresql/data");
         swarm.skep("task exec added_app.1 touch /var/lib/postgresql/data/row");
 
-        deploy("added", service.formatted("postgres:filled"));
+        assertThat(deploy("added", service.formatted("postgres:filled")))
+                .contains("anonymous at /var/lib/postgresql/data");
+        assertThat(swarm.skep("task exec added_app.1 ls -A /var/lib/postgresql/data"))
+                .isNotBlank()
+                .doesNotContain("row");
 
+        deploy("added", service.formatted("postgres:17"));
         assertThat(swarm.skep("task exec added_app.1 ls /var/lib/postgresql/data"))
                 .isEqualToIgnoringNewLines("row");
     }

@@ -151,7 +151,7 @@ final class SchedulingDecisions {
                 .addAllRequiredVolumes(decision.getRequiredVolumesList())
                 .addAllExpectedDirectories(decision.getExpectedDirectoriesList())
                 .addAllNestedVolumes(decision.getNestedVolumesList())
-                .addAllCoveredDirectories(decision.getCoveredDirectoriesList())
+                .addAllWrittenTargets(decision.getWrittenTargetsList())
                 .build();
     }
 

@@ -10,22 +10,14 @@ import java.util.Set;
  * @param inherited the names of the replica's existing volumes, by target
  * @param sourceTargets the targets of the task's mounts that also store the image's empty volumes below those targets
  * @param nestedTargets the targets of the image's volumes that such a mount stores even if the image has files there
- * @param coveredPaths by target, for each writable mount that the service has used: the relative paths that other mounts
- *     have covered. An image's volume covers no files of the source at any other path. A read-only mount has an entry if
- *     its source has a writer, and only then stores the image's empty volumes.
  */
-public record ImageVolumeOptions(
-        Map<String, String> inherited,
-        Set<String> sourceTargets,
-        Set<String> nestedTargets,
-        Map<String, Set<String>> coveredPaths) {
+public record ImageVolumeOptions(Map<String, String> inherited, Set<String> sourceTargets, Set<String> nestedTargets) {
 
-    public static final ImageVolumeOptions NONE = new ImageVolumeOptions(Map.of(), Set.of(), Set.of(), Map.of());
+    public static final ImageVolumeOptions NONE = new ImageVolumeOptions(Map.of(), Set.of(), Set.of());
 
     public ImageVolumeOptions {
         inherited = Map.copyOf(inherited);
         sourceTargets = Set.copyOf(sourceTargets);
         nestedTargets = Set.copyOf(nestedTargets);
-        coveredPaths = Map.copyOf(coveredPaths);
     }
 }

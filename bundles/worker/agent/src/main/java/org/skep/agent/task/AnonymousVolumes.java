@@ -18,7 +18,6 @@ import org.skep.protocol.Mount;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.placement.BindMounts;
-import org.skep.protocol.volume.CoveredDirectories;
 import org.skep.protocol.worker.ReplicaVolume;
 import org.skep.protocol.worker.WorkerTask;
 
@@ -64,28 +63,20 @@ record AnonymousVolumes(WorkerTask record) {
         return volumes;
     }
 
-    /** @param emptySources the targets of the sources without files; the engine fills such a volume from the image */
-    ImageVolumeOptions imageVolumeOptions(Set<String> emptySources) {
-        Set<String> filled = mounts().stream()
-                .filter(mount -> mount.getType() == Mount.Type.VOLUME && !mount.getReadonly())
-                .map(AnonymousVolumes::target)
-                .filter(emptySources::contains)
-                .collect(Collectors.toSet());
+    ImageVolumeOptions imageVolumeOptions() {
+        Task task = record.getTask();
         return new ImageVolumeOptions(
                 record.getAnonymousVolumesMap().entrySet().stream()
                         .collect(Collectors.toMap(
                                 Map.Entry::getKey, entry -> entry.getValue().getName())),
                 mounts().stream()
                         .filter(AnonymousVolumes::isSource)
+                        // Below files that no task writes, an image's volume is the only writable directory.
+                        .filter(mount -> !mount.getReadonly()
+                                || task.getWrittenTargetsList().contains(target(mount)))
                         .map(AnonymousVolumes::target)
                         .collect(Collectors.toSet()),
-                Set.copyOf(record.getTask().getNestedVolumesList()),
-                record.getTask().getCoveredDirectoriesList().stream()
-                        .filter(covered -> !filled.contains(covered.getTarget()))
-                        .collect(Collectors.toMap(
-                                CoveredDirectories::getTarget,
-                                covered -> Set.copyOf(covered.getPathsList()),
-                                (first, second) -> first)));
+                Set.copyOf(task.getNestedVolumesList()));
     }
 
     /**

@@ -1,9 +1,7 @@
 package org.skep.agent.task;
 
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
 import org.skep.agent.state.TaskRecord;
 import org.skep.agent.support.DriverRegistry;
 import org.skep.agent.volume.NodeVolumes;
@@ -32,10 +30,9 @@ record SourceInspector(DriverRegistry drivers, NodeVolumes volumes) {
     /**
      * Call this after the task's volumes are mounted, and before the runtime can create a missing source.
      *
-     * @return the normalized targets of the sources that have no files
      * @throws SkepException {@code SOURCE_MISSING} if the task would start without its data
      */
-    Set<String> check(TaskRecord record) throws InterruptedException {
+    void check(TaskRecord record) throws InterruptedException {
         for (ExpectedDirectory expected : record.task().getExpectedDirectoriesList()) {
             if (!expected.getNestedPath().isEmpty()) {
                 Found nested = inspectPath(expected.getNestedPath());
@@ -44,7 +41,6 @@ record SourceInspector(DriverRegistry drivers, NodeVolumes volumes) {
                 }
             }
         }
-        Set<String> empty = new HashSet<>();
         for (Mount mount : record.task().getSpec().getContainer().getMountsList()) {
             Optional<Found> found = inspect(record, mount);
             for (ExpectedDirectory expected : record.task().getExpectedDirectoriesList()) {
@@ -53,11 +49,7 @@ record SourceInspector(DriverRegistry drivers, NodeVolumes volumes) {
                 }
             }
             found.ifPresent(source -> store(record, mount, source));
-            found.filter(source ->
-                            source.state() == HostPathState.PATH_EMPTY || source.state() == HostPathState.PATH_MISSING)
-                    .ifPresent(source -> empty.add(HostPaths.normalize(mount.getTarget())));
         }
-        return empty;
     }
 
     /** Adds the directories that the start has created, or that an earlier version has not reported. */

@@ -1,7 +1,6 @@
 package org.skep.agent.task;
 
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import org.skep.agent.state.TaskRecord;
 import org.skep.agent.state.TaskRegistryAuth;
@@ -172,12 +171,12 @@ final class TaskActions {
         replicaVolumes.inherit(record);
         replicaVolumes.markNamed(record);
         context.attachments().attach(record);
-        Set<String> emptySources = context.attachments().sources().check(record);
+        context.attachments().sources().check(record);
         if (context.secretFiles().provide(record)) {
             // An earlier controller has a task description without the secrets.
             controllerHandle.reset();
         }
-        controllerHandle.controller().prepare(new AnonymousVolumes(record.content()).imageVolumeOptions(emptySources));
+        controllerHandle.controller().prepare(new AnonymousVolumes(record.content()).imageVolumeOptions());
         // The runtime inspects each container after its start, so a task without volumes needs no request here.
         if (!new AnonymousVolumes(record.content()).all().isEmpty()) {
             replicaVolumes.recordMounted(record, controllerHandle.controller());

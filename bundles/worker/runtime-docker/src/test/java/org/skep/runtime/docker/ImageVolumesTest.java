@@ -41,8 +41,7 @@ class ImageVolumesTest {
 
     private static final String NAME = "test" + UUID.randomUUID().toString().substring(0, 8);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final ImageVolumeOptions IN_SOURCE =
-            new ImageVolumeOptions(Map.of(), Set.of("/db"), Set.of(), Map.of());
+    private static final ImageVolumeOptions IN_SOURCE = new ImageVolumeOptions(Map.of(), Set.of("/db"), Set.of());
 
     private static EngineClient client;
     private static DockerRuntime runtime;
@@ -91,7 +90,7 @@ class ImageVolumesTest {
         // The replica's volume has precedence over the source.
         TaskController second = run(
                 task("ls /db/main/data/row /db/code/sub/app", namedVolume()),
-                new ImageVolumeOptions(Map.of("/db/main/data", data), Set.of("/db"), Set.of(), Map.of()));
+                new ImageVolumeOptions(Map.of("/db/main/data", data), Set.of("/db"), Set.of()));
 
         assertThat(log(second)).containsExactly("/db/code/sub/app", "/db/main/data/row");
         assertThat(second.anonymousMounts(Set.of())).hasSize(2).contains(mounts.get(1));
@@ -200,56 +199,35 @@ class ImageVolumesTest {
 
         TaskController reader = run(
                 task("ls /db/main/data/row; touch /db/main/data/other 2>/dev/null || echo read-only", readOnly),
-                new ImageVolumeOptions(Map.of(), Set.of("/db"), writer.nestedVolumes(), Map.of()));
+                new ImageVolumeOptions(Map.of(), Set.of("/db"), writer.nestedVolumes()));
 
         assertThat(log(reader)).containsExactly("/db/main/data/row", "read-only");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aNewVolumeOfTheImageDoesNotCoverFilesThatTheServiceHasUsed(boolean readOnly) throws Exception {
-        String script = "mkdir -p /source/code /source/main/data; touch /source/code/row /source/main/data/row";
+    void onlyAFilledVolumeCoversTheFilesOfTheSource(boolean readOnly) throws Exception {
+        String script = "mkdir -p /source/code /source/main/data; touch /source/code/old /source/main/data/row";
         docker("run", "--rm", "--network=none", "-v", NAME + ":/source", "busybox", "sh", "-c", script);
         TaskMount source = TaskMount.of(namedVolume().volume().orElseThrow(), "", "/db", readOnly, true);
 
-        TaskController task = run(task("ls -d /db/code/* /db/main/data/*", source), afterCovering());
+        TaskController task = run(task("ls -d /db/code/* /db/main/data/*", source), IN_SOURCE);
 
-        // A reader keeps the image's files, because the source may have only an old copy of those files.
-        assertThat(log(task)).containsExactly(readOnly ? "/db/code/sub" : "/db/code/row", "/db/main/data/row");
-        assertThat(task.anonymousMounts(Set.of())).hasSize(readOnly ? 1 : 0);
-    }
-
-    @Test
-    void aFilledVolumeStaysRenewedAlthoughTheEngineHasCopiedItsFilesIntoTheSource() throws Exception {
-        run(task("true", namedVolume()), IN_SOURCE);
-
-        TaskController next = run(task("true", namedVolume()), afterCovering("code"));
-
-        assertThat(next.anonymousMounts(Set.of()))
+        assertThat(log(task)).containsExactly("/db/code/sub", "/db/main/data/row");
+        assertThat(task.anonymousMounts(Set.of()))
                 .extracting(AnonymousMount::target)
                 .containsExactly("/db/code");
     }
 
     @Test
-    void aNewFilledVolumeCoversADirectoryWithoutData() throws Exception {
-        TaskController task = run(task("ls /db/code/sub", bind()), afterCovering());
-
-        assertThat(log(task)).contains("app");
-    }
-
-    private static ImageVolumeOptions afterCovering(String... paths) {
-        return new ImageVolumeOptions(Map.of(), Set.of("/db"), Set.of(), Map.of("/db", Set.of(paths)));
-    }
-
-    @Test
-    void anEmptyVolumeBelowAReadOnlyMountWithoutAWriterIsWritable() throws Exception {
+    void anEmptyVolumeBelowAReadOnlyMountThatIsNoSourceIsWritable() throws Exception {
         Path source = Path.of(bind().source());
         Files.createDirectories(source.resolve("main/data"));
         Files.createDirectories(source.resolve("code"));
         TaskMount readOnly = new TaskMount(
                 TaskMount.Type.BIND, source.toString(), "/db", true, TaskMount.Propagation.RPRIVATE, 0, 0, false);
 
-        TaskController task = run(task("touch /db/main/data/cache && echo written", readOnly), IN_SOURCE);
+        TaskController task = run(task("touch /db/main/data/cache && echo written", readOnly), ImageVolumeOptions.NONE);
 
         assertThat(log(task)).containsExactly("written");
     }

@@ -35,9 +35,6 @@ public final class ImageProbe {
     private static final Logger LOG = LoggerFactory.getLogger(ImageProbe.class);
     private static final int MAX_CACHED_RESULTS = 1000;
 
-    /** At its own target, a source is covered by the image's volumes. */
-    private static final String SOURCE_TARGET = "/.skep-source";
-
     /** Newer engines refuse to create a mount point behind an absolute symbolic link. */
     private static final String SYMBOLIC_LINK_ERROR = "path escapes from parent";
 
@@ -71,35 +68,6 @@ public final class ImageProbe {
         }
     }
 
-    /** Returns whether the source has files in the directory that the image's volume at the target would cover. */
-    boolean hasFiles(TaskDescription task, String imageId, TaskMount source, Path target) throws InterruptedException {
-        Path relative = Path.of(ContainerVolumes.normalize(source.target())).relativize(target);
-        TaskMount uncovered = new TaskMount(
-                source.type(),
-                source.source(),
-                SOURCE_TARGET,
-                /* readOnly= */ true,
-                source.propagation(),
-                0,
-                0,
-                /* populate= */ false,
-                source.binding(),
-                "",
-                source.volume());
-        try (KeyedLock.Handle lock = imageLocks.lock(imageId)) {
-            return withContainer(
-                    task,
-                    imageId,
-                    List.of(uncovered),
-                    container -> containsFile(container, SOURCE_TARGET + "/" + relative));
-        } catch (DockerException e) {
-            if (EngineErrors.toLine(e).contains(SYMBOLIC_LINK_ERROR)) {
-                return false;
-            }
-            throw volumeFailed("read", source, target, e);
-        }
-    }
-
     /**
      * Creates the directory of an image's volume in the source above that volume. The engine creates missing mount
      * points for each request for a container's files.
@@ -120,18 +88,14 @@ public final class ImageProbe {
             if (EngineErrors.toLine(e).contains(SYMBOLIC_LINK_ERROR)) {
                 return false;
             }
-            throw volumeFailed("create", source, target, e);
+            // The task fails, because an anonymous volume would hide the data that the source may have.
+            throw SkepException.external(
+                    "VOLUME_FAILED",
+                    "cannot create the image's volume " + target + " in the mount at " + parent + ": "
+                            + EngineErrors.toLine(e),
+                    "check that mount, or mount a volume at " + target,
+                    e);
         }
-    }
-
-    /** The task fails, because an anonymous volume would hide the data that the source may have. */
-    private static SkepException volumeFailed(String verb, TaskMount source, Path target, DockerException cause) {
-        return SkepException.external(
-                "VOLUME_FAILED",
-                "cannot " + verb + " the image's volume " + target + " in the mount at "
-                        + ContainerVolumes.normalize(source.target()) + ": " + EngineErrors.toLine(cause),
-                "check that mount, or mount a volume at " + target,
-                cause);
     }
 
     private boolean withContainer(TaskDescription task, String imageId, List<TaskMount> mounts, Predicate<String> test)

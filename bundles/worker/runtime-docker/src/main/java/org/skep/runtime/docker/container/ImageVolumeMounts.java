@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import org.skep.api.runtime.ImageVolumeOptions;
 import org.skep.api.runtime.TaskDescription;
@@ -41,10 +40,7 @@ final class ImageVolumeMounts {
 
     /** Whether a container can lack a mount. Otherwise the container need not be inspected. */
     boolean mayApply() {
-        return !options.inherited().isEmpty()
-                || !options.nestedTargets().isEmpty()
-                || !options.coveredPaths().isEmpty()
-                || sources.values().stream().anyMatch(source -> !source.readOnly());
+        return !options.inherited().isEmpty() || !sources.isEmpty();
     }
 
     /**
@@ -83,7 +79,7 @@ final class ImageVolumeMounts {
         }
         TaskMount source = parent == null ? null : sources.get(parent.toString());
         if (source == null
-                || staysAnonymous(container, source, parent, target)
+                || staysAnonymous(container, target.toString())
                 || !probe.createMountPoint(task, container.imageId(), source, target)) {
             return Optional.empty();
         }
@@ -106,20 +102,9 @@ final class ImageVolumeMounts {
                 .map(directory -> bind(directory.resolve(path), target, source.readOnly()));
     }
 
-    /** Files alone do not show that the source has data, because the engine fills a new volume from the image. */
-    private boolean staysAnonymous(ContainerVolumes container, TaskMount source, Path parent, Path target)
-            throws InterruptedException {
-        if (options.nestedTargets().contains(target.toString())) {
-            return false;
-        }
-        Set<String> covered = options.coveredPaths().get(parent.toString());
-        boolean isUsed =
-                covered != null && covered.stream().map(parent::resolve).noneMatch(target::startsWith);
-        if (source.readOnly()) {
-            return !isUsed || probe.hasFiles(task, container.imageId(), target.toString());
-        }
-        return probe.hasFiles(task, container.imageId(), target.toString())
-                && !(isUsed && probe.hasFiles(task, container.imageId(), source, target));
+    /** The source's files do not count: they may be data, or only a copy of an earlier image's files. */
+    private boolean staysAnonymous(ContainerVolumes container, String target) throws InterruptedException {
+        return !options.nestedTargets().contains(target) && probe.hasFiles(task, container.imageId(), target);
     }
 
     private static TaskMount bind(Path directory, Path target, boolean readOnly) {
