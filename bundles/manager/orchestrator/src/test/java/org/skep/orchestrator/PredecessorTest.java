@@ -60,6 +60,10 @@ class PredecessorTest {
 
         swarm.end(first, TaskState.FAILED);
         swarm.advance(Duration.ofSeconds(30));
+        // Restarts have a random delay, so the reaper may have yet to delete the last rejected task.
+        if (swarm.tasks("web").size() > 2) {
+            swarm.advance(Duration.ofSeconds(1));
+        }
 
         assertThat(swarm.tasks("web")).extracting(Task::getId).hasSize(2).contains(first.getId());
         assertThat(swarm.active("web")).extracting(Task::getPredecessorId).containsExactly(first.getId());
