@@ -57,6 +57,9 @@ public final class FeatureLevel {
     /** Updates of plug-ins with a trial and a rollback, and the locations of volumes whose drivers declare local data. */
     public static final int SAFE_PLUGINS = 4;
 
+    /** The first level at which nodes store the volumes of an image in the source above those volumes. */
+    public static final int NESTED_VOLUMES = 5;
+
     private FeatureLevel() {}
 
     /** Returns the lowest level of the managers among these nodes, but at most {@link #KNOWN}. */

@@ -1,5 +1,8 @@
 package org.skep.simulation;
 
+import org.skep.store.volume.SourceRecords;
+import org.skep.simulation.host.Host;
+import org.skep.protocol.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -54,6 +57,77 @@ class ImageVolumeRecordsTest extends StackFixture {
         apply(db("reader", READER));
 
         assertThat(task("reader").getWrittenTargetsList()).containsExactly("/files");
+    }
+
+    @Test
+    void storedDirectoryBelongsOnlyToItsSource() {
+        start(db("db", WRITER));
+        reportStored("db", "/files/data");
+
+        apply(db("db", WRITER) + db("backup", "volumes: ['/srv/own:/files', 'data:/backup:ro']"));
+
+        assertThat(task("backup").getNestedVolumesList()).containsExactly("/backup/data");
+    }
+
+    @Test
+    void anotherServiceDoesNotReplaceAnAnonymousVolume() {
+        start(db("db", WRITER) + db("web", WRITER));
+        String id = task("web").getId();
+        world.manager.store.write(tx -> {
+            Task.Builder web = tx.tasks().get(id).orElseThrow().toBuilder();
+            web.getStatusBuilder().addAnonymousVolumesBuilder().setTarget("/files/data").setRenewed(true);
+            tx.update(web.build());
+        });
+        reportStored("db", "/files/data");
+
+        run("service update --force app_db");
+        run("service update --force --update-order start-first app_web");
+
+        assertThat(task("db").getNestedVolumesList()).containsExactly("/files/data");
+        assertThat(task("web").getNestedVolumesList()).isEmpty();
+    }
+
+    @Test
+    void pathThatIsCreatedAgainHasNoStoredDirectory() {
+        String service = db("db", "volumes: ['/srv/app:/files'], " + on("host1"));
+        start(service);
+        reportStored("db", "/files/data");
+        run("stack rm app");
+        world.time.advance(2);
+        first.directories.remove("/srv/app");
+
+        apply(service);
+
+        assertThat(task("db").getNestedVolumesList()).isEmpty();
+    }
+
+    @Test
+    void storedDirectoryDoesNotMoveToAnOlderNode() {
+        world.hosts.stream().skip(1).forEach(host -> restartAtLevel(host, FeatureLevel.KNOWN - 1));
+        start(db("db", WRITER));
+        reportStored("db", "/files/data");
+
+        world.run("node update --availability drain host1");
+        world.time.advance(60);
+        assertThat(hostsOf("db")).containsExactly("host1");
+
+        restartAtLevel(second, FeatureLevel.KNOWN);
+        world.time.advance(120);
+        assertThat(hostsOf("db")).containsExactly("host2");
+    }
+
+    private void restartAtLevel(Host host, int level) {
+        host.stopDaemon(/* leaving= */ false);
+        host.featureLevel = level;
+        host.startDaemon();
+        world.time.advance(10);
+    }
+
+    /** The simulated images have no volumes, so this method replaces the report of the node. */
+    private void reportStored(String service, String target) {
+        Task.Builder task = task(service).toBuilder();
+        task.getStatusBuilder().addNestedVolumes(target);
+        world.manager.store.write(tx -> new SourceRecords(tx).start(task.build()));
     }
 
     private void apply(String services) {

@@ -1,5 +1,6 @@
 package org.skep.store.placement;
 
+import org.skep.store.volume.ImageVolumeRecords;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +28,7 @@ import org.skep.store.View;
  * @param secretVariables whether the task receives a secret as an environment variable
  * @param hostOptions whether the task uses host options that swarm mode does not have
  * @param storedImage whether the swarm stores the task's image
+ * @param nestedVolumes whether a source of the task stores a volume of an image
  * @param skepdFeature a feature of the task that a stock Docker Engine lacks
  */
 public record NodeRequirements(
@@ -36,6 +38,7 @@ public record NodeRequirements(
         boolean secretVariables,
         boolean hostOptions,
         boolean storedImage,
+        boolean nestedVolumes,
         Optional<String> skepdFeature,
         List<Constraint> constraints,
         List<Platform> platforms) {
@@ -70,6 +73,7 @@ public record NodeRequirements(
                         || task.getEndpoint().getPortsList().stream()
                                 .anyMatch(port -> !port.getHostIp().isEmpty()),
                 SwarmImageName.hasHost(container.getImage()),
+                ImageVolumeRecords.hasStoredVolumes(task, view),
                 StockEngine.unsupportedFeature(task),
                 Constraint.parseAll(placement.getConstraintsList()),
                 placement.getPlatformsList());

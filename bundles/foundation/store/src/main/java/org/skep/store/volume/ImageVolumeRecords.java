@@ -1,5 +1,8 @@
 package org.skep.store.volume;
 
+import org.skep.protocol.Volume;
+import org.skep.protocol.Times;
+import org.skep.protocol.PreStartSteps;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -26,14 +29,32 @@ public final class ImageVolumeRecords {
                                     .writtenRecords(source.volume()).stream()
                                             .map(Names::of)
                                             .filter(path -> path.startsWith(prefix))
-                                            .map(path -> target(source) + "/" + path.substring(prefix.length())))
+                                            .map(path -> path.substring(prefix.length())))
+                    .map(directory -> target(source) + "/" + directory)
                     .toList();
-            result.addAllNestedVolumes(nested);
+            result.addAllNestedVolumes(nested.stream().filter(target -> !isAnonymous(target, task, view)).toList());
             if (source.mount().getReadonly() && (!nested.isEmpty() || hasWriter(source, view))) {
                 result.addWrittenTargets(target(source));
             }
         }
         return result.build();
+    }
+
+    /** Returns whether a source of the task has a directory that a node must show in place of an image's volume. */
+    public static boolean hasStoredVolumes(Task task, View view) {
+        return task.getSpec().getContainer().getMountsList().stream()
+                .flatMap(mount -> new VolumeUse(view).record(task, mount).stream())
+                .anyMatch(volume -> volume.getNestedVolumesCount() > 0);
+    }
+
+    /** The service's last task decides, so that the image of another service does not change this service's mounts. */
+    private static boolean isAnonymous(String target, Task task, View view) {
+        return view.tasks().ofService(task.getServiceId()).stream()
+                .filter(other -> VolumeUse.hasStarted(other) && !PreStartSteps.isStep(other))
+                .max(Comparator.comparing(other -> Times.instant(other.getMeta().getCreatedAt())))
+                .stream()
+                .flatMap(last -> last.getStatus().getAnonymousVolumesList().stream())
+                .anyMatch(volume -> volume.getTarget().equals(target) && !volume.getUnused());
     }
 
     private static boolean hasWriter(Source source, View view) {
@@ -48,11 +69,7 @@ public final class ImageVolumeRecords {
                             .filter(source -> target.startsWith(target(source) + "/"))
                             .max(Comparator.comparing(source -> target(source).length()))
                             .filter(source -> !source.mount().getReadonly())
-                            .map(Source::volume)
-                            .filter(volume -> !volume.getNestedVolumesList().contains(target))
-                            .ifPresent(volume -> SourceRecords.store(
-                                    tx,
-                                    volume.toBuilder().addNestedVolumes(target).build()));
+                            .ifPresent(source -> add(tx, source.volume(), target.substring(target(source).length() + 1)));
         }
         TaskState state = task.getStatus().getState();
         for (Mount mount : task.getSpec().getContainer().getMountsList()) {
@@ -65,6 +82,12 @@ public final class ImageVolumeRecords {
                         .ifPresent(volume -> SourceRecords.store(
                                 tx, volume.toBuilder().setWritten(true).build()));
             }
+        }
+    }
+
+    private static void add(Transaction tx, Volume volume, String directory) {
+        if (!volume.getNestedVolumesList().contains(directory)) {
+            SourceRecords.store(tx, volume.toBuilder().addNestedVolumes(directory).build());
         }
     }
 

@@ -129,7 +129,7 @@ public final class DataPlacement {
 
     /** Records the assigned task's node, and adds what the node must check. */
     public Assignment assign(Task task, SourceCheck check) {
-        Task checked = ImageVolumeRecords.addTo(task, draft).toBuilder()
+        Task checked = task.toBuilder()
                 .setVolumeWarning(StartWarnings.of(task, draft))
                 .addAllRequiredVolumes(new VolumeUse(draft)
                         .neededVolumes(task, task.getNodeId()).stream()
@@ -140,8 +140,8 @@ public final class DataPlacement {
                 .build();
         Set<String> created = check.createdPaths(task.getNodeId());
         searches.forget(task);
-        return new Assignment(
-                checked, RecordEdits.of(draft, task, () -> new SourceRecords(draft).assign(task, created)));
+        RecordEdits edits = RecordEdits.of(draft, task, () -> new SourceRecords(draft).assign(task, created));
+        return new Assignment(ImageVolumeRecords.addTo(checked, draft), edits);
     }
 
     /** Finds the existing data of new sources. Returns a decision if the task must wait for the nodes. */

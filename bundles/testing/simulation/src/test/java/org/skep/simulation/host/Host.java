@@ -47,6 +47,7 @@ public final class Host {
     public boolean reachesRegistry = true;
     public String nodeId = "";
     public int boots;
+    public int featureLevel = FeatureLevel.KNOWN;
     public int maxStartSeconds;
     public int stopSeconds;
     public DataObserver dataObserver;
@@ -192,7 +193,7 @@ public final class Host {
                 .setHostname(name)
                 .setBootId(bootId())
                 .setSkepVersion(config.version())
-                .setFeatureLevel(FeatureLevel.KNOWN)
+                .setFeatureLevel(featureLevel)
                 .setGivesFiles(true)
                 .setHeedsHost(true);
         node.getEngineBuilder()
