@@ -116,6 +116,9 @@ final class SourceBuiltin implements Builtin {
             throw SkepException.user(
                     ShellLine.INVALID, "--var-file and the batch cannot both be standard input", "use --var NAME");
         }
+        if (assignments.isEmpty() && variableFiles.isEmpty()) {
+            return Variables.NONE;
+        }
         List<String> all = new ArrayList<>();
         variableFiles.forEach(name -> all.addAll(
                 VariableFile.parse(name, session.readHidden(name, EnvFile.MAX_SIZE), session.environment())));

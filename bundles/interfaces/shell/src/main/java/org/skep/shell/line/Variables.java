@@ -6,10 +6,14 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The values of {@code --var}. Without any values, nothing is replaced. */
-public record Variables(Map<String, String> values) {
+/**
+ * The values of {@code --var} and {@code --var-file}.
+ *
+ * @param enabled false if the command has neither flag, so that nothing is replaced
+ */
+public record Variables(Map<String, String> values, boolean enabled) {
 
-    public static final Variables NONE = new Variables(Map.of());
+    public static final Variables NONE = new Variables(Map.of(), false);
 
     private static final String NAME = "[A-Za-z_][A-Za-z0-9_]*";
     private static final Pattern REFERENCE = Pattern.compile("\\$(?:\\{(" + NAME + ")}|(" + NAME + ")|\\{)");
@@ -38,7 +42,7 @@ public record Variables(Map<String, String> values) {
             }
             values.put(parts[0], value);
         }
-        return new Variables(values);
+        return new Variables(values, true);
     }
 
     /** Rejects a variable in the quoted command line of {@code watch}, where the value would be parsed again. */
@@ -46,7 +50,7 @@ public record Variables(Map<String, String> values) {
         for (Pipeline pipeline : line.pipelines()) {
             for (List<ShellWord> stage : pipeline.stages()) {
                 List<ShellWord> words = Pipeline.command(stage);
-                if (!values.isEmpty()
+                if (enabled
                         && isWatchOfOneWord(words)
                         && line.raw(words.get(words.size() - 1)).contains("${")) {
                     throw ShellLine.syntaxError(
@@ -77,14 +81,14 @@ public record Variables(Map<String, String> values) {
 
     /** Appends the character or the variable at the position, and returns the position that follows. */
     int append(CharSequence text, int position, StringBuilder result) {
-        if (!values.isEmpty()
+        if (enabled
                 && text.charAt(position) == '\\'
                 && position + 1 < text.length()
                 && text.charAt(position + 1) == '$') {
             result.append('$');
             return position + 2;
         }
-        if (!values.isEmpty() && text.charAt(position) == '$') {
+        if (enabled && text.charAt(position) == '$') {
             Matcher reference = REFERENCE.matcher(text).region(position, text.length());
             if (reference.lookingAt() && (reference.group(2) == null || values.containsKey(reference.group(2)))) {
                 result.append(value(reference));

@@ -13,7 +13,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 class InlineYamlTest {
 
     private static Object load(String document, Map<String, String> values) {
-        ShellLine line = ShellLine.parse("deploy <<EOF\n" + document + "EOF", new Variables(values));
+        ShellLine line = ShellLine.parse("deploy <<EOF\n" + document + "EOF", new Variables(values, true));
         String yaml =
                 InlineYaml.of(line.pipelines().get(0).document().orElseThrow()).orElseThrow();
         return new Load(LoadSettings.builder().build()).loadFromString(yaml);

@@ -314,6 +314,16 @@ class BatchTest {
     }
 
     @Test
+    void emptyVariableFileLeavesVariablesOn(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("env"), "# no values yet\n");
+
+        assertThat(batch("--var-file " + file, "service create --name ${DB} image")
+                        .err())
+                .contains("unknown variable: DB");
+        assertThat(session.commands.calls).isEmpty();
+    }
+
+    @Test
     void valueMayStartWithADash() throws InterruptedException {
         batch(
                 "--var V=-x --var N=1",
