@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Component;
 import org.skep.api.runtime.EngineSettings;
 
@@ -41,11 +43,20 @@ public final class EngineSettingsReader implements EngineSettings {
     public List<String> values(String key) {
         Snapshot current = snapshot();
         List<String> values = flagValues(current.arguments(), FLAG_NAMES.getOrDefault(key, key));
+        if (key.equals("dns")) {
+            // The engine splits only the values of this flag at commas.
+            values = values.stream()
+                    .flatMap(Pattern.compile(",")::splitAsStream)
+                    .map(String::strip)
+                    .collect(Collectors.toCollection(ArrayList::new));
+        }
         JsonNode configured = current.file().path(key);
         if (configured.isValueNode()) {
             values.add(configured.asText());
         }
-        configured.forEach(value -> values.add(value.asText()));
+        for (JsonNode value : configured) {
+            values.add(value.asText());
+        }
         return values;
     }
 

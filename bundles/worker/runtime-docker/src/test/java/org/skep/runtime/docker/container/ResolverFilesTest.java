@@ -119,4 +119,17 @@ class ResolverFilesTest {
         Files.createDirectories(root.resolve(file).getParent());
         Files.writeString(root.resolve(file), content);
     }
+
+    @Test
+    void engineSplitsOnlyItsDnsFlagAtCommas() throws IOException {
+        Files.writeString(Files.createDirectories(root.resolve("run")).resolve("docker.pid"), "7");
+        Files.writeString(
+                Files.createDirectories(root.resolve("proc/7")).resolve("cmdline"),
+                String.join("\0", "dockerd", "--dns=192.0.2.1, 192.0.2.2", "--dns", "192.0.2.3", "--label=a=b,c"));
+
+        EngineSettingsReader settings = new EngineSettingsReader(root);
+
+        assertThat(settings.values("dns")).containsExactly("192.0.2.1", "192.0.2.2", "192.0.2.3");
+        assertThat(settings.values("label")).containsExactly("a=b,c");
+    }
 }
