@@ -7,6 +7,7 @@ import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -20,10 +21,13 @@ import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.runtime.ContainerConfig;
+import org.skep.api.runtime.Exec;
+import org.skep.api.runtime.ExecOptions;
 import org.skep.api.runtime.LogOptions;
 import org.skep.api.runtime.LogSink;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskExit;
+import org.skep.api.testing.RecordingExec;
 import org.skep.api.testing.RecordingSink;
 import org.skep.api.testing.Requires;
 import org.skep.runtime.docker.client.EngineClient;
@@ -130,5 +134,27 @@ class MisbehavingTasksTest {
         goOn.countDown();
         assertThat(end.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEmpty();
         assertThat(bytes.get()).isGreaterThanOrEqualTo(20_000_000);
+    }
+
+    @Test
+    void killsAnExecBeforeItsInputEnds() throws Exception {
+        run("sleep 1000", Duration.ZERO);
+        for (int attempt = 0; attempt < 5; attempt++) {
+            RecordingExec output = new RecordingExec();
+            Exec exec = task.exec(shell("echo reading; read line; : >/committed"), output);
+            eventually("the command reads", () -> !output.text(LogSink.Stream.STDOUT)
+                    .isEmpty());
+            exec.close();
+        }
+
+        RecordingExec check = new RecordingExec();
+        task.exec(shell("while ps | grep -q '[r]eading'; do sleep 0.1; done; ls /"), check);
+        check.awaitEnd(TIMEOUT);
+        assertThat(check.text(LogSink.Stream.STDOUT)).contains("bin").doesNotContain("committed");
+    }
+
+    private static ExecOptions shell(String script) {
+        return new ExecOptions(
+                List.of("sh", "-c", script), List.of(), "", "", /* input= */ true, /* terminal= */ false);
     }
 }

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -18,6 +19,7 @@ import org.skep.api.SkepException;
 import org.skep.api.runtime.ExecOptions;
 import org.skep.api.runtime.ExecSink;
 import org.skep.api.runtime.LogSink;
+import org.skep.api.util.Threads;
 import org.skep.runtime.docker.client.EngineErrors;
 import org.skep.runtime.docker.client.EngineGateway;
 import org.slf4j.Logger;
@@ -87,7 +89,7 @@ public final class DockerExecSession extends ContainerSession {
             fail(EngineErrors.toLine(e));
         } finally {
             inputWriter.cancel();
-            if (finished.get() && !execId.isEmpty()) {
+            if (finished.get()) {
                 kill();
             }
             onClosed.accept(this);
@@ -170,18 +172,27 @@ public final class DockerExecSession extends ContainerSession {
     @Override
     public void close() {
         if (super.markFinished()) {
-            inputWriter.close();
+            // A command that reads the end of its input would treat the incomplete input as complete.
+            Threads.create("docker-exec-kill", () -> {
+                        kill();
+                        inputWriter.close();
+                    })
+                    .start();
         }
     }
 
     /** The Docker API cannot kill an exec, so kill its process on this host directly. */
     private void kill() {
+        if (execId.isEmpty()) {
+            return;
+        }
         try {
             InspectExecResponse exec = engine.callUninterruptibly(
                     client -> client.inspectExecCmd(execId).exec());
             if (exec.isRunning() && exec.getPidLong() != null && belongsToContainer(exec.getPidLong())) {
                 ProcessHandle.of(exec.getPidLong()).ifPresent(process -> {
-                    process.descendants().forEach(ProcessHandle::destroyForcibly);
+                    // A shell starts the readers of a pipeline last, and a reader must end before its writer.
+                    process.descendants().sorted(Comparator.reverseOrder()).forEach(ProcessHandle::destroyForcibly);
                     process.destroyForcibly();
                 });
             }
