@@ -8,6 +8,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jline.reader.Buffer;
 import org.jline.reader.Candidate;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
@@ -21,6 +22,7 @@ import org.jline.widget.AutosuggestionWidgets;
 import org.skep.api.command.StatusSource;
 import org.skep.api.command.StillRunning;
 import org.skep.shell.command.CommandCompleter;
+import org.skep.shell.line.HereDocument;
 import org.skep.shell.line.TerminalInput;
 import org.skep.shell.run.Shell;
 import org.skep.shell.session.ShellSession;
@@ -89,24 +91,29 @@ public final class Repl {
 
     /** Inserts all available input at once, because JLine redraws the whole line after every key. */
     private boolean insert(Widget selfInsert) {
-        if (isBufferFull()) {
-            tooLong = true;
-        } else {
+        int room = room();
+        if (room-- > 0) {
             selfInsert.apply();
         }
         while (isPrintable(reader.peekCharacter(1))) {
             int key = reader.readCharacter();
-            if (isBufferFull()) {
-                tooLong = true;
-            } else {
+            if (room > 0) {
                 reader.getBuffer().write(key);
             }
+            room = Math.max(room - 1, -1);
         }
+        tooLong |= room < 0;
         return true;
     }
 
-    private boolean isBufferFull() {
-        return reader.getBuffer().length() >= MAX_TYPED_LENGTH;
+    /** Returns how many characters fit before the cursor. Each line of a here-document has its own limit. */
+    private int room() {
+        Buffer buffer = reader.getBuffer();
+        int column = 0;
+        while (column < buffer.cursor() && buffer.atChar(buffer.cursor() - column - 1) != '\n') {
+            column++;
+        }
+        return Math.min(MAX_TYPED_LENGTH - column, HereDocument.MAX_LENGTH - buffer.length());
     }
 
     private static boolean isPrintable(int key) {

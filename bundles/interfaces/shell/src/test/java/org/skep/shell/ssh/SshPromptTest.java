@@ -57,6 +57,10 @@ class SshPromptTest extends SshServerSetup {
             in.flush();
             eventually("the long line is rejected", () -> out.toString(StandardCharsets.UTF_8)
                     .contains("too long to type"));
+            in.write(("wc <<EOF\r" + ("y".repeat(47) + "\r").repeat(100) + "EOF\r").getBytes(StandardCharsets.UTF_8));
+            in.flush();
+            eventually("the here-document is counted", () -> out.toString(StandardCharsets.UTF_8)
+                    .contains("4800"));
             in.write("swarm join --token hunter2\r".getBytes(StandardCharsets.UTF_8));
             in.flush();
             eventually("the join command has run", () -> out.toString(StandardCharsets.UTF_8)
