@@ -76,10 +76,19 @@ final class RoleChangeWaiter {
             if (Thread.currentThread().isInterrupted() || e.code().equals(ErrorCodes.NOT_FOUND)) {
                 throw e;
             }
-            // A worker cannot read the state. Other errors are expected while the leader or this node's role changes,
-            // so only a timeout reports them.
-            reason = e.getMessage();
-            return isSelf && role == NodeRoleArgument.WORKER && e.code().equals(ErrorCodes.NOT_A_MANAGER);
+            if (!e.code().equals(ErrorCodes.NOT_A_MANAGER)) {
+                // Such errors are expected while the leader changes, so only a timeout reports them.
+                reason = e.getMessage();
+                return false;
+            }
+            if (isSelf && role == NodeRoleArgument.WORKER) {
+                return true;
+            }
+            throw SkepException.state(
+                    ErrorCodes.NOT_A_MANAGER,
+                    "cannot follow the " + (role == NodeRoleArgument.MANAGER ? "promotion" : "demotion") + " of node "
+                            + name + ": this node is no longer a manager",
+                    CONTINUES + " on a manager");
         }
         if (node.getSpec().getDesiredRole() != role.role()) {
             throw SkepException.state(

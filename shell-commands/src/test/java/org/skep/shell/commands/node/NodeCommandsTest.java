@@ -216,6 +216,16 @@ class NodeCommandsTest {
                 .startsWith("Error: node host2 is down, and is not a manager yet");
     }
 
+    @Test
+    void promotionReportsAtOnceThatThisNodeWasDemoted() {
+        control.afterNodeUpdate = () -> control.leader.on(ControlGrpc.getGetNodeMethod(), request -> {
+            throw SkepException.state(ErrorCodes.NOT_A_MANAGER, "this node is not a swarm manager", "");
+        });
+
+        assertThat(CommandRunner.print(CommandRunner.run(new NodePromote(control), session, "--timeout=1ms", "host2")))
+                .contains("cannot follow the promotion of node host2", "continues");
+    }
+
     /** Makes host2 a manager that never renews its certificate. */
     private void givenSilentManager(NodeStatus.State state) {
         Node.Builder node = Fakes.node(control.nodes.get(2).getId(), "host2", true).toBuilder();

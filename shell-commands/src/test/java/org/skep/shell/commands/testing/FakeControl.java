@@ -77,6 +77,9 @@ public final class FakeControl extends StubControl {
     /** Why role changes are blocked; empty if they complete immediately. */
     public String roleChangeBlocker = "";
 
+    /** Runs after each update of a node. */
+    public Runnable afterNodeUpdate = () -> {};
+
     /** Whether an update of a node requires force. */
     public boolean hasLastCopy;
 
@@ -213,6 +216,7 @@ public final class FakeControl extends StubControl {
             }
             Node node = changed.build();
             nodes.replaceAll(other -> other.getId().equals(node.getId()) ? node : other);
+            afterNodeUpdate.run();
             return node;
         });
         leader.onChange(ControlGrpc.getRemoveNodeMethod(), request -> {

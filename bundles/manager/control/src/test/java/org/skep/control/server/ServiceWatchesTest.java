@@ -55,6 +55,6 @@ class ServiceWatchesTest {
 
         changes.close();
 
-        assertRefused("INTERRUPTED", "was closed", () -> follower.next(TIMEOUT));
+        assertRefused("INTERRUPTED", "was demoted", () -> follower.next(TIMEOUT));
     }
 }

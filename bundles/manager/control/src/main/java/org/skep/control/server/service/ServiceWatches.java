@@ -127,7 +127,10 @@ public final class ServiceWatches {
                 remaining = deadline - System.nanoTime();
             }
             if (closed) {
-                throw SkepException.state(ErrorCodes.INTERRUPTED, "the watch on the service was closed", "");
+                throw SkepException.state(
+                        ErrorCodes.INTERRUPTED,
+                        "cannot follow the service: this node was demoted, or its manager has stopped",
+                        "the change continues in the background; run \"service ps\" on a manager");
             }
             boolean updated = hasUpdate;
             hasUpdate = false;
