@@ -37,6 +37,7 @@ public final class YamlReader {
     /** The limit in bytes. */
     public static final int MAX_FILE_SIZE = 8 << 20;
 
+    private static final int MIN_BUFFER_SIZE = 1024;
     private static final int MAX_DEPTH = 100;
     private static final int MAX_VALUES = 500_000;
     private static final String MERGE_KEY = "<<";
@@ -73,6 +74,8 @@ public final class YamlReader {
         LoadSettings settings = LoadSettings.builder()
                 .setLabel(origin.file())
                 .setCodePointLimit(MAX_FILE_SIZE)
+                // The parser copies the start of a long line again for each buffer that it reads.
+                .setBufferSize(text.lines().mapToInt(String::length).reduce(MIN_BUFFER_SIZE, Math::max))
                 .build();
         this.events = new Parse(settings).parseString(text).iterator();
     }

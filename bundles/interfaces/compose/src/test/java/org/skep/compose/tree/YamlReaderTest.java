@@ -2,6 +2,8 @@ package org.skep.compose.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -69,5 +71,16 @@ class YamlReaderTest {
                     .allMatch(problem -> problem.position().line() > 0);
         }
         assertThat(invalid).isBetween(200, 1_800);
+    }
+
+    @Test
+    void memoryGrowsLinearlyWithTheLengthOfALine() {
+        byte[] content = ("a: " + "x".repeat(1 << 20)).getBytes(StandardCharsets.UTF_8);
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        assertThat(YamlReader.read(ORIGIN, content, new ProblemCollector())).hasSize(1);
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(100L * content.length);
     }
 }
