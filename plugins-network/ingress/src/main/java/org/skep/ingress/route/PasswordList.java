@@ -57,18 +57,13 @@ public record PasswordList(List<SecretValue> credentials, Map<String, SecretValu
                     + (users.isEmpty() ? "no line user:password" : "more than " + MAX_USERS + " users"));
         }
         boolean htpasswd = users.stream().anyMatch(Line::isHashed);
-        boolean mayBeDes = resemblesDesHashes(content);
         List<SecretValue> credentials = new ArrayList<>();
         Map<String, SecretValue> hashes = new HashMap<>();
         List<String> ignored = new ArrayList<>();
         for (Line line : users) {
             try {
-                if (!line.isHashed()) {
-                    credentials.addAll(line.credentials(htpasswd));
-                    if (mayBeDes && line.user().getBytes(StandardCharsets.UTF_8).length <= MAX_HASHED_USER_BYTES) {
-                        hashes.putIfAbsent(
-                                line.user(), new SecretValue(line.password().split(":", 2)[0]));
-                    }
+                if (!line.isHashed() && (htpasswd || !line.resemblesDesHash())) {
+                    credentials.addAll(line.credentials());
                 } else if (hashes.putIfAbsent(line.user(), line.hash()) != null) {
                     throw line.invalid("repeats a user; remove one of the lines");
                 }
@@ -92,18 +87,15 @@ public record PasswordList(List<SecretValue> credentials, Map<String, SecretValu
         }
     }
 
-    /** Whether all lines could come from {@code htpasswd -d}. Such lines are also valid passwords. */
-    public static boolean resemblesDesHashes(SecretValue content) {
-        List<String> lines = content.reveal()
-                .lines()
-                .map(String::strip)
-                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                .toList();
-        return !lines.isEmpty()
-                && lines.stream()
-                        .map(line -> line.split(":", 3))
-                        .allMatch(fields ->
-                                fields.length > 1 && DES_HASH.matcher(fields[1]).matches());
+    /** Whether a line may be meant as a plain password, but counts as a hash of {@code htpasswd -d}. */
+    public static boolean hasDesHash(SecretValue content) {
+        try {
+            return parseStored(content).hashes().values().stream()
+                    .anyMatch(hash -> DES_HASH.matcher(hash.reveal()).matches());
+        } catch (IOException e) {
+            // The route's status has this error.
+            return false;
+        }
     }
 
     /** The user and the password have no spaces or quotes around them. */
@@ -130,14 +122,18 @@ public record PasswordList(List<SecretValue> credentials, Map<String, SecretValu
             return HASH.matcher(password.replaceFirst("^!+", "")).matches();
         }
 
-        List<SecretValue> credentials(boolean htpasswd) throws IOException {
+        boolean resemblesDesHash() {
+            return DES_HASH.matcher(password.replaceAll("^!+|:.*", "")).matches();
+        }
+
+        List<SecretValue> credentials() throws IOException {
             if (LOCKED.matcher(password).matches()) {
                 throw invalid("has a locked user; remove the line, or start the line with #");
             }
             if (HTDIGEST.matcher(password).matches()) {
                 throw invalid("seems to come from htdigest, which is not supported" + HINT);
             }
-            if (htpasswd && DES_HASH.matcher(password.replaceAll("^!+|:.*", "")).matches()) {
+            if (resemblesDesHash()) {
                 throw invalid("seems to have a DES hash, which is not supported" + HINT);
             }
             // Spaces and quotes are usually not meant literally, but can be part of a password.

@@ -79,10 +79,10 @@ public record RouteStatus(String address, String service, String target, String 
         String prefix = "route " + route.address() + ": ";
         String secret = route.options().authSecret();
         if (!secret.isEmpty()
-                && view.secret(secret).filter(PasswordList::resemblesDesHashes).isPresent()) {
-            warnings.add(
-                    prefix + "secret " + secret
-                            + " seems to have DES hashes, whose text is also accepted as the password; create the lines with \"htpasswd -nB USER\"");
+                && view.secret(secret).filter(PasswordList::hasDesHash).isPresent()) {
+            warnings.add(prefix + "secret " + secret
+                    + " seems to have DES hashes, whose text does not log in; create the lines with"
+                    + " \"htpasswd -nB USER\", or write a plain password as USER:{PLAIN}PASSWORD");
         }
         if (!secret.isEmpty()) {
             view.secret(secret)

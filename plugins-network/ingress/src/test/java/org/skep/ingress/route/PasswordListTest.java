@@ -44,12 +44,16 @@ class PasswordListTest {
     }
 
     @Test
-    void acceptsThePasswordOfALineThatMayBeADesHash() throws IOException {
+    void acceptsOnlyThePasswordOfADesHash() throws IOException {
         String hash = Crypt.crypt("hunter2", "ab");
 
-        PasswordList list = PasswordList.parse(new SecretValue("ann:" + hash));
+        PasswordList list = PasswordList.parse(new SecretValue("ann:" + hash + "\nbob:two\ncat:{PLAIN}" + hash));
 
         assertThat(list.hashes()).containsOnlyKeys("ann");
+        assertThat(list.credentials())
+                .extracting(SecretValue::reveal)
+                .contains("bob:two", "cat:" + hash)
+                .noneMatch(credential -> credential.startsWith("ann:"));
         assertThat(HashFormat.matches(hash, "hunter2".getBytes(StandardCharsets.UTF_8)))
                 .isTrue();
         assertThat(HashFormat.matches(hash, "hunter3".getBytes(StandardCharsets.UTF_8)))

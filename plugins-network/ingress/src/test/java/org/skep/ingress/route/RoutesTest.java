@@ -401,14 +401,14 @@ class RoutesTest {
     }
 
     @Test
-    void warnsAboutAListOfOnlyDesHashes() {
+    void warnsAboutAListWithDesHashes() {
         swarm.setSecret("users", "ann:hunter2abcdeE");
         String id = swarm.deploy(routed("web", "a.test:80,auth=secret:users"));
         assertThat(String.join(" ", extension.explain(id)))
                 .contains("secret users seems to have DES hashes")
                 .doesNotContain("hunter2");
 
-        swarm.setSecret("users", "ann:hunter2abcdeE\nbob:two");
+        swarm.setSecret("users", "ann:{PLAIN}hunter2abcdeE\nbob:two");
         assertThat(extension.explain(id)).hasSize(1);
     }
 
