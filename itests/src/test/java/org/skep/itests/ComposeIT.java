@@ -200,11 +200,52 @@ class ComposeIT {
                                 .lines()
                                 .count()
                         == 1);
-        assertThat(marks("1")).containsExactly("/cache/nested/a.mark", "/data/a.mark");
-        List<String> volumes = volumesOf(container("web"));
+        String task = "skeptest_web.1";
+        assertThat(node.skep("task", "exec", task, "find", "/cache", "/data", "/etc", "-name", "*.mark")
+                        .expectSuccess()
+                        .lines())
+                .containsExactly("/cache/nested/a.mark", "/data/a.mark");
+        List<String> volumes = volumesOf(node.skep("service", "ps", "-q", "--no-trunc", "skeptest_web")
+                .expectSuccess()
+                .lines()
+                .map(id -> ProcessRunner.run(List.of("docker", "ps", "-q", "--filter", "label=org.skep.task=" + id))
+                        .expectSuccess()
+                        .strip())
+                .findFirst()
+                .orElseThrow());
         assertThat(volumes).filteredOn("skeptest_cache"::equals).hasSize(2);
-        compose("down", "-v").expectSuccess();
+
+        // The file's directory has the name of the stack.
+        assertThat(compose("down", "-v").expect(1).err()).contains("stack rm skeptest");
+        node.skep("stack", "rm", "skeptest").expectSuccess();
+        assertThat(compose("down", "-v").expect(1).err()).contains("volume rm skeptest_cache");
+        node.skep("volume", "rm", "-f", "skeptest_cache").expectSuccess();
         awaitDeleted(volumes);
+    }
+
+    /** The expected results are those of Docker Compose. */
+    @Test
+    void downRemovesOnlyWhatTheFileNames() throws IOException {
+        String file =
+                "services: {%1$s: {image: busybox, command: sleep 1000, stop_signal: KILL, networks: [default, %1$s],"
+                        + " volumes: ['%1$s:/data']}}\nvolumes: {%1$s: }\nnetworks: {%1$s: }";
+        writeFile("compose.yaml", file.formatted("one"));
+        compose("up", "-d").expectSuccess();
+        compose("exec", "one", "touch", "/data/kept").expectSuccess();
+        writeFile("compose.yaml", file.formatted("two"));
+        assertThat(compose("up", "-d").expect(0).err()).contains("skeptest_one", "--remove-orphans");
+
+        assertThat(compose("down", "-v").expectSuccess().lines())
+                .containsExactly(
+                        "Removing service skeptest_two",
+                        "Removing network skeptest_two",
+                        "Removing volume skeptest_two");
+
+        assertThat(compose("exec", "one", "ls", "/data").expectSuccess()).isEqualTo("kept\n");
+        compose("down", "--remove-orphans").expectSuccess();
+        assertThat(node.skep("service", "ls", "-q").expectSuccess()).isEmpty();
+        writeFile("compose.yaml", file.formatted("one"));
+        assertThat(compose("down", "-v").expectSuccess()).contains("Removing volume skeptest_one");
     }
 
     private void mark(String index, String name) {

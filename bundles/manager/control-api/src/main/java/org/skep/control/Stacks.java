@@ -3,9 +3,12 @@ package org.skep.control;
 import static org.skep.control.LeaderStub.reference;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
+import org.skep.api.runtime.ContainerLabels;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Names;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.control.DeployStackRequest;
 import org.skep.protocol.control.RollbackStackRequest;
 import org.skep.protocol.control.StackChangeList;
@@ -33,6 +36,21 @@ public record Stacks(LeaderStub api) {
     /** Returns the name of an object's stack; empty if the object belongs to no stack. */
     public static String nameOf(Annotations object) {
         return object.getLabelsOrDefault(LABEL, "");
+    }
+
+    /** Returns whether {@code compose up} or {@code compose run} has created the specification. */
+    public static boolean isOfProject(ServiceSpec service) {
+        return service.getTask().getContainer().containsLabels(ContainerLabels.PROJECT);
+    }
+
+    /** Returns a warning if the services of a stack are deployed over those of a Compose project. */
+    public static Optional<String> takeoverWarning(List<ServiceSpec> before, List<ServiceSpec> deployed) {
+        return before.stream()
+                .filter(Stacks::isOfProject)
+                .findFirst()
+                .filter(any -> !deployed.stream().allMatch(Stacks::isOfProject))
+                .map(service -> "this deploy takes over the Compose project " + nameOf(service.getAnnotations())
+                        + ": \"compose\" commands do not act on the services that a stack has deployed");
     }
 
     /**

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.control.Stacks;
 import org.skep.control.server.authz.RestrictedContent;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
@@ -121,6 +122,11 @@ public final class StackDeployment {
         ServiceReplacement.secondWriterWarnings(tx, before, spec.getServicesList())
                 .forEach(text ->
                         addChange(StackChange.newBuilder().setWarning(text).build()));
+        if (mode != Mode.ROLLBACK) {
+            Stacks.takeoverWarning(before.stream().map(Service::getSpec).toList(), spec.getServicesList())
+                    .ifPresent(text ->
+                            addChange(StackChange.newBuilder().setWarning(text).build()));
+        }
         pruner.pruneUnused(removed);
         return changes();
     }

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.runtime.ContainerLabels;
 import org.skep.control.ServiceChanges.Follower;
 import org.skep.control.Stacks;
 import org.skep.control.status.ServiceState;
@@ -30,6 +31,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.ServiceDependency.Condition;
 import org.skep.protocol.Task;
+import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateStatus.UpdateState;
@@ -209,6 +211,13 @@ public abstract class ExitStatusTable {
     private void createServices() {
         Service.Builder first = service("shop_app");
         Service.Builder second = service("shop_db");
+        if (command.isCompose()) {
+            for (Service.Builder service : List.of(first, second)) {
+                TaskSpec.Builder task = service.getSpecBuilder().getTaskBuilder();
+                task.getPlacementBuilder().addConstraints("node.id==" + Fakes.NODE);
+                task.getContainerBuilder().putLabels(ContainerLabels.PROJECT, "shop");
+            }
+        }
         Service.Builder tested = subject.isDependency() ? second : first;
         if (subject.isJob()) {
             tested.getSpecBuilder()

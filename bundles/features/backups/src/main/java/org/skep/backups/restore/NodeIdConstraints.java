@@ -2,7 +2,7 @@ package org.skep.backups.restore;
 
 import java.util.List;
 import java.util.Optional;
-import org.skep.api.runtime.ContainerLabels;
+import org.skep.control.Stacks;
 import org.skep.protocol.Node;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -21,7 +21,7 @@ final class NodeIdConstraints {
         this.saved = saved;
         long nodesWithProjects = saved.services().all().stream()
                 .map(Service::getSpec)
-                .filter(NodeIdConstraints::isOfProject)
+                .filter(Stacks::isOfProject)
                 .flatMap(spec -> spec.getTask().getPlacement().getConstraintsList().stream())
                 .flatMap(constraint -> requiredNode(constraint).stream())
                 .distinct()
@@ -45,7 +45,7 @@ final class NodeIdConstraints {
 
     private String hostname(ServiceSpec spec, Node old) {
         return projectHost
-                .filter(host -> isOfProject(spec))
+                .filter(host -> Stacks.isOfProject(spec))
                 .orElse(old.getDescription().getHostname());
     }
 
@@ -56,9 +56,5 @@ final class NodeIdConstraints {
                         .get(constraint.value())
                         .filter(node -> !node.getDescription().getHostname().isEmpty())
                 : Optional.empty();
-    }
-
-    private static boolean isOfProject(ServiceSpec spec) {
-        return spec.getTask().getContainer().containsLabels(ContainerLabels.PROJECT);
     }
 }

@@ -2,34 +2,18 @@ package org.skep.compose.projects;
 
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.runtime.NodeContainers;
 import org.skep.control.Control;
-import org.skep.control.LeaderStub;
-import org.skep.control.Stacks;
-import org.skep.protocol.Names;
-import org.skep.protocol.Node;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
-import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.control.RemoveVolumeRequest;
-import org.skep.protocol.control.StackChangeList;
-import org.skep.protocol.stack.StackChange;
-import org.skep.protocol.volume.VolumeLocation;
-import org.skep.shell.commands.volume.VolumeRemover;
 
 /**
- * Starts, stops and removes the services of deployed Compose projects. In every method, an empty list of service names
+ * Starts and stops the services of deployed Compose projects. In every method, an empty list of service names
  * selects all services of the project.
  */
 public record ComposeProjects(
@@ -102,73 +86,12 @@ public record ComposeProjects(
                         .toList();
     }
 
-    /** Removes all objects of a project except its volumes. Does not wait for the tasks to be removed. */
-    public List<StackChange> remove(String project, Optional<Duration> killAfter) throws InterruptedException {
-        if (killAfter.isPresent()) {
-            ProjectServices projectServices = new ProjectServices(control, project);
-            stopAndWait(projectServices, projectServices.all(), killAfter);
-        }
-        return control.leader()
-                .list(leader -> leader.removeStack(LeaderStub.reference(project)), StackChangeList::getChangesList);
-    }
-
-    /**
-     * A project's name is often only the name of a directory, so it may also be the name of a stack. The data of such a
-     * stack is not the data that the user means.
-     */
-    public void requireOwnVolumes(String project) {
-        Set<String> ownNodes =
-                new HashSet<>(Set.of("node.id==" + control.nodes().get("self").getId()));
-        new ProjectServices(control, project)
-                .all().stream()
-                        .map(service -> service.getSpec().getTask())
-                        .filter(task -> task.getContainer().containsLabels(SingleNodeBinding.SERVICE_LABEL))
-                        .forEach(task -> ownNodes.addAll(task.getPlacement().getConstraintsList()));
-        for (Volume volume : volumes(project)) {
-            for (VolumeLocation copy : volume.getLocationsList()) {
-                if (!ownNodes.contains("node.id==" + copy.getNodeId())) {
-                    String name = Names.of(volume);
-                    throw SkepException.state(
-                            ErrorCodes.IN_USE,
-                            "cannot remove the volumes of " + project + ": volume " + name + " has data on node "
-                                    + VolumeLocations.nodeName(copy) + ", where the project does not run",
-                            "omit --volumes, and then run \"volume rm " + name + "\", which lists the data");
-                }
-            }
-        }
-    }
-
-    private List<Volume> volumes(String project) {
-        return control.volumes().list().stream()
-                .filter(volume ->
-                        project.equals(volume.getSpec().getAnnotations().getLabelsOrDefault(Stacks.LABEL, "")))
-                .toList();
-    }
-
-    /** Removes a project's volumes, and continues after a failure. The outcome has one line for each volume. */
-    public Outcome removeVolumes(String project) {
-        Node self = control.nodes().get("self");
-        String hostname = self.getDescription().getHostname();
-        // Removing a volume reports each node that may still have its data. Warn only about this node, because a
-        // project's volumes have data only on the node that runs the project.
-        Predicate<String> mentionsThisNode = Pattern.compile("(?<![\\w.-])" + Pattern.quote(hostname) + "(?![\\w-])")
-                .asPredicate();
-        return Outcome.each(volumes(project).stream().map(Names::of).toList(), volume -> {
-            RemoveVolumeRequest.Builder request =
-                    VolumeRemover.onlyListedCopies(control.volumes().get(volume));
-            request.getListedBuilder().addNodeIds(self.getId());
-            new VolumeRemover(control, session).remove(request, mentionsThisNode);
-            return Outcome.text("Removing volume " + volume);
-        });
-    }
-
     private void startAndWait(String project, List<Service> services) throws InterruptedException {
         startStop()
                 .awaitStarted(project, services.stream().map(startStop()::start).toList());
     }
 
-    private List<Service> stopAndWait(
-            ProjectServices projectServices, List<Service> services, Optional<Duration> killAfter)
+    List<Service> stopAndWait(ProjectServices projectServices, List<Service> services, Optional<Duration> killAfter)
             throws InterruptedException {
         List<Service> stopping = services.stream().map(startStop()::stop).toList();
         if (killAfter.isPresent() && !startStop().awaitStopped(stopping, killAfter.get())) {

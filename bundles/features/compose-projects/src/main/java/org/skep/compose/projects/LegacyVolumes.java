@@ -38,6 +38,10 @@ record LegacyVolumes(Set<String> names, ProjectEngine engine) {
         return new LegacyVolumes(Set.copyOf(names), engine);
     }
 
+    static String name(String service, Mount mount) {
+        return service + mount.getTarget().replaceAll("[^a-zA-Z0-9.-]+", "_");
+    }
+
     /**
      * Mounts the service's volumes. A deployed service that does not mount a volume has newer data elsewhere.
      *
@@ -52,7 +56,7 @@ record LegacyVolumes(Set<String> names, ProjectEngine engine) {
         boolean replicated = service.getReplicated().getReplicas() > 1;
         ContainerSpec.Builder container = service.getTaskBuilder().getContainerBuilder();
         for (Mount anonymous : anonymousMounts(container.build())) {
-            String name = serviceName + anonymous.getTarget().replaceAll("[^a-zA-Z0-9.-]+", "_");
+            String name = name(serviceName, anonymous);
             boolean current = deployed.map(spec -> spec.getMountsList().stream()
                             .anyMatch(mount -> mount.getSource().equals(name)))
                     .orElse(!replicated);

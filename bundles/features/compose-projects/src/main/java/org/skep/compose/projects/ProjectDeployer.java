@@ -53,7 +53,7 @@ public record ProjectDeployer(
      * @param policy overrides the {@code pull_policy} of the services
      */
     Project prepare(Project selected, Optional<ProjectImages.PullPolicy> policy) throws InterruptedException {
-        checkExternalVolumes(selected);
+        check(selected);
 
         SingleNodeBinding node = localNode();
         ProjectImages images = new ProjectImages(ProjectEngine.of(imageEngines, control, session), features);
@@ -63,7 +63,7 @@ public record ProjectDeployer(
 
     /** As {@link #prepare}, but does not pull or build images. */
     Project prepareDryRun(Project selected) throws InterruptedException {
-        checkExternalVolumes(selected);
+        check(selected);
         return localNode()
                 .bind(new ProjectImages(ProjectEngine.of(imageEngines, control, session), features)
                         .withImageIds(selected));
@@ -73,6 +73,14 @@ public record ProjectDeployer(
     Project retainVolumes(Project prepared, Set<String> renewed) throws InterruptedException {
         return new VolumeRetention(control, ProjectEngine.of(imageEngines, control, session))
                 .applyTo(prepared, renewed);
+    }
+
+    private void check(Project selected) {
+        ProjectOwnership.of(control, selected.name())
+                .requireAvailable(selected.services().values().stream()
+                        .map(service -> service.spec().getAnnotations().getName())
+                        .toList());
+        checkExternalVolumes(selected);
     }
 
     /**

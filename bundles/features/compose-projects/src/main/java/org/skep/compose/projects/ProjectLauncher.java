@@ -13,6 +13,7 @@ import org.skep.compose.Service;
 import org.skep.control.DataChanges;
 import org.skep.control.status.DeploymentTracker;
 import org.skep.control.status.Goal;
+import org.skep.protocol.Names;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.shell.commands.progress.DataNotice;
@@ -89,6 +90,13 @@ public record ProjectLauncher(ProjectDeployer deployer, Options options) {
 
     private StackSpec toStackSpec(Project prepared) throws InterruptedException {
         Project project = deployer.retainVolumes(prepared, options.renewed());
-        return StackSpecs.of(project, StackSpecs.services(project));
+        ProjectOwnership stack = ProjectOwnership.of(deployer.control(), project.name());
+        if (!options.removeOrphans()) {
+            ProjectServices.warnAboutOrphans(
+                    ProjectServices.orphans(deployer.loaded(), stack.own()), deployer.session());
+        }
+        return StackSpecs.of(project, StackSpecs.services(project)).toBuilder()
+                .addAllKeptServices(stack.others().stream().map(Names::of).toList())
+                .build();
     }
 }

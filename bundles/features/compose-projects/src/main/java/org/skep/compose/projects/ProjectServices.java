@@ -12,11 +12,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.api.runtime.ContainerLabels;
+import org.skep.api.command.Session;
+import org.skep.compose.Project;
 import org.skep.compose.SwarmNames;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
 import org.skep.control.status.TaskStatuses;
+import org.skep.protocol.Names;
+import org.skep.protocol.Node;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.PortConfig.Protocol;
 import org.skep.protocol.PreStartSteps;
@@ -25,14 +28,14 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.Times;
 
-/** Looks up the deployed services and tasks of a project by the names in its Compose files. */
+/** Looks up the deployed services and tasks of this node's project by the names in its Compose files. */
 public record ProjectServices(Control control, String project) {
 
     /** Marks a detached one-off command that is to be removed after it exits. */
     static final String AUTO_REMOVE_LABEL = "com.docker.compose.oneoff.rm";
 
     List<Service> all() {
-        return control.services().ofStack(project).stream()
+        return ProjectOwnership.of(control, project).own().stream()
                 .sorted(Comparator.comparing(this::name))
                 .toList();
     }
@@ -92,6 +95,29 @@ public record ProjectServices(Control control, String project) {
             if (!e.code().equals(ErrorCodes.NOT_FOUND)) {
                 throw e;
             }
+        }
+    }
+
+    /** Returns the services that the files do not define. A one-off command belongs to the service that it ran. */
+    static List<Service> orphans(Project file, List<Service> services) {
+        return services.stream()
+                .filter(service -> {
+                    String key = service.getSpec()
+                            .getTask()
+                            .getContainer()
+                            .getLabelsOrDefault(SingleNodeBinding.SERVICE_LABEL, "");
+                    return !file.services().containsKey(key)
+                            && !file.inactive().contains(SwarmNames.service(file.name(), key));
+                })
+                .toList();
+    }
+
+    static void warnAboutOrphans(List<Service> orphans, Session session) {
+        if (!orphans.isEmpty()) {
+            session.err()
+                    .println("warning: the project has services that are not in the Compose files: "
+                            + orphans.stream().map(Names::of).sorted().collect(Collectors.joining(", "))
+                            + "; to remove these services, add --remove-orphans");
         }
     }
 
@@ -159,13 +185,14 @@ public record ProjectServices(Control control, String project) {
                 .findFirst();
     }
 
-    /** Returns the newest task of each slot for every Compose project in the swarm, sorted by project name. */
+    /** Returns the newest task of each slot for every Compose project of this node, sorted by project name. */
     public static Map<String, List<Task>> tasksByProject(Control control) {
         Map<String, List<Task>> tasksByService =
                 control.tasks().list().stream().collect(Collectors.groupingBy(Task::getServiceId));
         Map<String, List<Task>> projects = new TreeMap<>();
+        Node self = control.nodes().get("self");
         for (Service service : control.services().list()) {
-            if (service.getSpec().getTask().getContainer().containsLabels(ContainerLabels.PROJECT)) {
+            if (ProjectOwnership.isOwnedBy(service, self)) {
                 String name = service.getSpec().getAnnotations().getLabelsOrDefault(Stacks.LABEL, "");
                 projects.computeIfAbsent(name, unused -> new ArrayList<>())
                         .addAll(newestTasks(tasksByService.getOrDefault(service.getId(), List.of())));

@@ -18,6 +18,7 @@ import org.skep.protocol.RestartPolicy;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.UpdateConfig;
+import org.skep.protocol.VolumeSpec;
 import org.skep.template.task.TaskTemplates;
 
 /** Adapts a project to Docker Compose semantics: pins it to one node and applies Compose's defaults. */
@@ -41,7 +42,7 @@ record SingleNodeBinding(String nodeId) {
                 mapValues(project.services(), (name, service) -> bind(project.name(), name, service)),
                 project.inactive(),
                 mapValues(project.networks(), (name, network) -> bind(network)),
-                project.volumes(),
+                mapValues(project.volumes(), (name, volume) -> bind(project.name(), volume)),
                 project.secrets(),
                 project.configs(),
                 /* rollbackOnFailure= */ false,
@@ -61,6 +62,13 @@ record SingleNodeBinding(String nodeId) {
         NetworkSpec.Builder spec = network.spec().toBuilder();
         spec.getDriverConfigBuilder().setName(PredefinedNetworks.BRIDGE);
         return new Declared<>(spec.build(), false);
+    }
+
+    /** The label outlasts the project's services, and distinguishes the volume from that of a removed stack. */
+    private static Declared<VolumeSpec> bind(String project, Declared<VolumeSpec> volume) {
+        VolumeSpec.Builder spec = volume.spec().toBuilder();
+        spec.getAnnotationsBuilder().putLabels(ContainerLabels.PROJECT, project);
+        return new Declared<>(spec.build(), volume.external());
     }
 
     private Service bind(String project, String name, Service service) {

@@ -10,9 +10,11 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
+import org.skep.api.runtime.ContainerLabels;
 import org.skep.control.Control;
 import org.skep.control.LeaderStub;
 import org.skep.control.Stacks;
@@ -106,5 +108,20 @@ class StacksClientTest {
         assertThat(control.configs().list()).isEmpty();
         control.backups().restore(backup, false, ANN);
         assertThat(control.configs().list()).hasSize(10);
+    }
+
+    @Test
+    void warnsAboutADeployThatTakesOverAComposeProject() {
+        Stacks stacks = managers.get("a").control.stacks();
+        StackSpec.Builder project = shop(1).toBuilder();
+        project.getServicesBuilder(0).getTaskBuilder().getContainerBuilder().putLabels(ContainerLabels.PROJECT, "shop");
+        stacks.deploy("shop", project.build(), false, ANN);
+
+        assertThat(stacks.dryRun("shop", project.build(), false))
+                .allMatch(change -> change.getWarning().isEmpty());
+        assertThat(stacks.deploy("shop", shop(1), false, ANN))
+                .anyMatch(change -> change.getWarning().contains("takes over the Compose project shop"));
+        assertThat(stacks.dryRun("shop", shop(2), false))
+                .allMatch(change -> change.getWarning().isEmpty());
     }
 }

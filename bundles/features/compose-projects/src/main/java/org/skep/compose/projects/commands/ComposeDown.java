@@ -13,13 +13,12 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.NodeContainers;
+import org.skep.compose.Project;
 import org.skep.compose.projects.ComposeProjects;
+import org.skep.compose.projects.ProjectRemover;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.protocol.stack.StackChange;
-import org.skep.shell.commands.progress.ServiceWaiter;
-import org.skep.shell.commands.stack.StackChanges;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,13 +38,11 @@ public final class ComposeDown implements ShellCommand {
 
     @Option(
             names = {"-v", "--volumes"},
-            description = "Also remove the project's volumes and their data")
+            description = "Also remove the volumes of the Compose files, and their data")
     private boolean removeVolumes;
 
-    @Option(names = "--remove-orphans", hidden = true, description = "Ignored; orphans are always removed")
-    void orphans(boolean ignored) {
-        // Accepted for compatibility with Docker Compose.
-    }
+    @Option(names = "--remove-orphans", description = "Also remove services that are not in the Compose files")
+    private boolean removeOrphans;
 
     private final Control control;
     private final List<NodeContainers> containerEngines;
@@ -66,18 +63,11 @@ public final class ComposeDown implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        String name = project.name(session);
-        ComposeProjects projects = new ComposeProjects(control, containerEngines, clock, session);
-        if (removeVolumes) {
-            projects.requireOwnVolumes(name);
-        }
-        List<StackChange> removed = projects.remove(name, stopTimeout.timeout());
-        StackChanges.progressLines(removed).forEach(session.out()::println);
-        session.out().flush();
-        new ServiceWaiter(control, clock, Optional.empty()).awaitRemoved(removed, session);
-        if (removeVolumes) {
-            return projects.removeVolumes(name);
-        }
-        return removed.isEmpty() ? Outcome.text("Nothing found in project " + name) : Outcome.done();
+        Optional<Project> file = project.readUnlessOnlyNamed(session);
+        return new ProjectRemover(
+                        new ComposeProjects(control, containerEngines, clock, session),
+                        file.map(Project::name).orElseGet(() -> project.name(session)),
+                        file)
+                .remove(new ProjectRemover.Options(removeVolumes, removeOrphans, stopTimeout.timeout()));
     }
 }

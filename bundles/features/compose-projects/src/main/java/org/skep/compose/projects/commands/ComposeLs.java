@@ -24,11 +24,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code compose ls}: lists the Compose projects on all nodes. */
+/** {@code compose ls}: lists the Compose projects of this node. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose ls")
 @Needs(Permission.READ)
-@Command(name = "ls", description = "List running projects")
+@Command(name = "ls", description = "List the running projects of this node")
 public final class ComposeLs implements ShellCommand {
 
     @Mixin

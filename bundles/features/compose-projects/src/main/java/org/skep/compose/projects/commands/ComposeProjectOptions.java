@@ -1,6 +1,7 @@
 package org.skep.compose.projects.commands;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import org.skep.api.SkepException;
 import org.skep.api.command.Recorded;
@@ -109,12 +110,18 @@ public final class ComposeProjectOptions {
      * @throws org.skep.api.SkepException with the first error in the files
      */
     String name(Session session) {
-        if (!name.isEmpty()) {
-            return name;
-        }
+        return name.isEmpty() ? readValid(session).name() : name;
+    }
+
+    /** As in Docker Compose, a project name without {@code --file} selects the project without reading any file. */
+    Optional<Project> readUnlessOnlyNamed(Session session) {
+        return !name.isEmpty() && files.isEmpty() ? Optional.empty() : Optional.of(readValid(session));
+    }
+
+    private Project readValid(Session session) {
         Project project = inspect(session, List.of());
         project.problems().stream().filter(Problem::fatal).findFirst().ifPresent(ComposeProjectOptions::throwInvalid);
-        return project.name();
+        return project;
     }
 
     private static void throwInvalid(Problem problem) {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
+import org.skep.api.runtime.ContainerLabels;
 import org.skep.compose.projects.LogAttachment;
 import org.skep.control.ServiceChanges.Follower;
 import org.skep.control.Stacks;
@@ -165,6 +166,8 @@ class ComposeAttachedTest {
     private Service created(String name, RestartCondition restart) {
         Service.Builder service = Fakes.service("shop_" + name, 1).toBuilder();
         service.getSpecBuilder().getAnnotationsBuilder().putLabels(Stacks.LABEL, "shop");
+        service.getSpecBuilder().getTaskBuilder().getPlacementBuilder().addConstraints("node.id==" + Fakes.NODE);
+        service.getSpecBuilder().getTaskBuilder().getContainerBuilder().putLabels(ContainerLabels.PROJECT, "shop");
         service.getSpecBuilder().getTaskBuilder().getRestartBuilder().setCondition(restart);
         control.services.add(service.build());
         control.stacks.changes.add(StackChange.newBuilder()

@@ -104,6 +104,9 @@ class ComposeCommandsTest {
     private Service inProject(String name, long replicas) {
         Service.Builder service = Fakes.service(name, replicas).toBuilder();
         service.getSpecBuilder().getAnnotationsBuilder().setName("shop_" + name).putLabels(Stacks.LABEL, "shop");
+        TaskSpec.Builder task = service.getSpecBuilder().getTaskBuilder();
+        task.getPlacementBuilder().addConstraints("node.id==" + Fakes.NODE);
+        task.getContainerBuilder().putLabels(ContainerLabels.PROJECT, "shop");
         control.services.add(service.build());
         return service.build();
     }
@@ -797,8 +800,10 @@ class ComposeCommandsTest {
     void downRemovesVolumesOnlyWithFlag() {
         control.leader()
                 .call(leader -> leader.createVolume(VolumeSpec.newBuilder()
-                        .setAnnotations(
-                                Annotations.newBuilder().setName("shop_data").putLabels(Stacks.LABEL, "shop"))
+                        .setAnnotations(Annotations.newBuilder()
+                                .setName("shop_data")
+                                .putLabels(Stacks.LABEL, "shop")
+                                .putLabels(ContainerLabels.PROJECT, "shop"))
                         .build()));
         control.stacks.changes.add(StackChange.newBuilder()
                 .setAction(Action.REMOVE)
@@ -919,7 +924,7 @@ class ComposeCommandsTest {
 
         assertThat(printed(new ComposeImages(control, List.of(images)), "--project-name", "shop"))
                 .contains("shop-web-1  alpine      3    0123456789ab  4.005MiB");
-        assertThat(printed(new ComposeLs(control))).isEqualTo("NAME  STATUS");
+        assertThat(printed(new ComposeLs(control))).isEqualTo("NAME  STATUS\nshop  running(1)");
     }
 
     @Test

@@ -15,6 +15,7 @@ import org.skep.api.SkepException;
 import org.skep.control.Control;
 import org.skep.control.DataChanges;
 import org.skep.control.Services;
+import org.skep.control.Stacks;
 import org.skep.control.status.DataRowText;
 import org.skep.docker.api.http.ApiCall;
 import org.skep.docker.api.http.ApiRouter;
@@ -193,6 +194,7 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
                     .build();
             control.leader().call(leader -> leader.updateService(request));
             RemovedRoutes.warnings(service.getSpec(), kept).forEach(warnings::add);
+            Stacks.takeoverWarning(List.of(service.getSpec()), List.of(kept)).ifPresent(warnings::add);
         }
         warnings.addAll(dataWarnings(data));
         Map<String, Object> response = new HashMap<>();

@@ -1,0 +1,207 @@
+package org.skep.compose.projects;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
+import org.skep.api.runtime.ContainerLabels;
+import org.skep.compose.Declared;
+import org.skep.compose.Project;
+import org.skep.control.Control;
+import org.skep.control.LeaderStub;
+import org.skep.control.Stacks;
+import org.skep.protocol.Annotations;
+import org.skep.protocol.ConfigSpec;
+import org.skep.protocol.Mount;
+import org.skep.protocol.Names;
+import org.skep.protocol.NetworkSpec;
+import org.skep.protocol.Node;
+import org.skep.protocol.SecretSpec;
+import org.skep.protocol.Service;
+import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.control.RemoveVolumeRequest;
+import org.skep.protocol.control.StackChangeList;
+import org.skep.protocol.stack.StackChange;
+import org.skep.protocol.volume.VolumeLocation;
+import org.skep.shell.commands.progress.ServiceWaiter;
+import org.skep.shell.commands.stack.StackChanges;
+import org.skep.shell.commands.volume.VolumeRemover;
+
+/**
+ * Removes the objects of this node's project, for {@code compose down}.
+ *
+ * @param file empty if the user has only named the project, which selects all its objects
+ */
+public record ProjectRemover(ComposeProjects projects, String project, Optional<Project> file) {
+
+    public record Options(boolean volumes, boolean orphans, Optional<Duration> killAfter) {}
+
+    public Outcome remove(Options options) throws InterruptedException {
+        ProjectOwnership stack = ProjectOwnership.of(control(), project);
+        List<Service> orphans = file.filter(any -> !options.orphans())
+                .map(named -> ProjectServices.orphans(named, stack.own()))
+                .orElse(List.of());
+        List<Service> removed =
+                stack.own().stream().filter(own -> !orphans.contains(own)).toList();
+        List<Service> kept =
+                Stream.concat(orphans.stream(), stack.others().stream()).toList();
+        Map<Boolean, List<Volume>> volumes = (options.volumes() ? volumes() : Stream.<Volume>empty())
+                .collect(Collectors.partitioningBy(volume -> isNamed(volume, removed) && !isMounted(volume, kept)));
+        Node self = control().nodes().get("self");
+        volumes.get(true).forEach(volume -> requireLocal(volume, self));
+
+        if (options.killAfter().isPresent()) {
+            projects.stopAndWait(new ProjectServices(control(), project), removed, options.killAfter());
+        }
+        List<StackChange> changes = kept.isEmpty()
+                ? control()
+                        .leader()
+                        .list(
+                                leader -> leader.removeStack(LeaderStub.reference(project)),
+                                StackChangeList::getChangesList)
+                : removeOnly(removed);
+        Session session = projects.session();
+        StackChanges.progressLines(changes).forEach(session.out()::println);
+        session.out().flush();
+        ProjectServices.warnAboutOrphans(orphans, session);
+        volumes.get(false).forEach(volume -> session.err()
+                .println("Keeping volume " + Names.of(volume)
+                        + ", which the Compose files do not declare, or another service mounts"));
+        session.err().flush();
+        new ServiceWaiter(control(), projects.clock(), Optional.empty()).awaitRemoved(changes, session);
+        if (options.volumes()) {
+            return Outcome.each(volumes.get(true), volume -> removeVolume(volume, removed, self));
+        }
+        return changes.isEmpty() ? Outcome.text("Nothing found in project " + project) : Outcome.done();
+    }
+
+    private Control control() {
+        return projects.control();
+    }
+
+    private List<StackChange> removeOnly(List<Service> services) {
+        List<StackChange> changes = new ArrayList<>();
+        for (Service service : services) {
+            control().services().remove(service.getId());
+            changes.add(
+                    removal("service", Names.of(service)).setId(service.getId()).build());
+        }
+        file.ifPresent(named -> {
+            changes.addAll(removeUnused(
+                    "secret",
+                    named.secrets(),
+                    SecretSpec::getAnnotations,
+                    control().secrets()::remove));
+            changes.addAll(removeUnused(
+                    "config",
+                    named.configs(),
+                    ConfigSpec::getAnnotations,
+                    control().configs()::remove));
+            changes.addAll(removeUnused(
+                    "network",
+                    named.networks(),
+                    NetworkSpec::getAnnotations,
+                    control().networks()::remove));
+        });
+        return changes;
+    }
+
+    private static <S> List<StackChange> removeUnused(
+            String noun,
+            Map<String, Declared<S>> declared,
+            Function<S, Annotations> annotations,
+            Consumer<String> remove) {
+        List<StackChange> changes = new ArrayList<>();
+        for (Declared<S> object : declared.values()) {
+            String name = annotations.apply(object.spec()).getName();
+            try {
+                if (!object.external()) {
+                    remove.accept(name);
+                    changes.add(removal(noun, name).build());
+                }
+            } catch (SkepException e) {
+                if (!List.of(ErrorCodes.IN_USE, ErrorCodes.NOT_FOUND).contains(e.code())) {
+                    throw e;
+                }
+            }
+        }
+        return changes;
+    }
+
+    private static StackChange.Builder removal(String noun, String name) {
+        return StackChange.newBuilder()
+                .setAction(StackChange.Action.REMOVE)
+                .setNoun(noun)
+                .setName(name);
+    }
+
+    private Stream<Volume> volumes() {
+        return control().volumes().list().stream()
+                .filter(volume -> project.equals(Stacks.nameOf(volume.getSpec().getAnnotations())));
+    }
+
+    private boolean isNamed(Volume volume, List<Service> removed) {
+        String name = Names.of(volume);
+        return file.isEmpty()
+                || file.get().volumes().values().stream()
+                        .anyMatch(declared -> !declared.external()
+                                && declared.spec().getAnnotations().getName().equals(name))
+                || removed.stream().anyMatch(service -> mounts(service)
+                        .anyMatch(mount -> mount.getSource().equals(name)
+                                && LegacyVolumes.name(Names.of(service), mount).equals(name)));
+    }
+
+    private static boolean isMounted(Volume volume, List<Service> services) {
+        return services.stream().flatMap(ProjectRemover::mounts).anyMatch(mount -> mount.getSource()
+                .equals(Names.of(volume)));
+    }
+
+    private static Stream<Mount> mounts(Service service) {
+        return service.getSpec().getTask().getContainer().getMountsList().stream();
+    }
+
+    private void requireLocal(Volume volume, Node self) {
+        for (VolumeLocation copy : volume.getLocationsList()) {
+            if (!copy.getNodeId().equals(self.getId())) {
+                String name = Names.of(volume);
+                throw SkepException.state(
+                        ErrorCodes.IN_USE,
+                        "cannot remove the volumes of " + project + ": volume " + name + " has data on node "
+                                + VolumeLocations.nodeName(copy),
+                        "omit --volumes, and then run \"volume rm " + name + "\", which lists the data");
+            }
+        }
+    }
+
+    private Outcome removeVolume(Volume volume, List<Service> removed, Node self) {
+        String name = Names.of(volume);
+        if (!volume.getSpec().getAnnotations().containsLabels(ContainerLabels.PROJECT) && !isMounted(volume, removed)) {
+            throw SkepException.state(
+                    ErrorCodes.IN_USE,
+                    "cannot remove volume " + name + ": it may have the data of a stack, because it lacks the label "
+                            + ContainerLabels.PROJECT + ", and no service of the project mounted it",
+                    "run \"volume rm " + name + "\", which lists the data");
+        }
+        // Removing a volume reports each node that may still have its data. Warn only about this node, because a
+        // project's volumes have data only on the node that runs the project.
+        Predicate<String> mentionsThisNode = Pattern.compile(
+                        "(?<![\\w.-])" + Pattern.quote(self.getDescription().getHostname()) + "(?![\\w-])")
+                .asPredicate();
+        RemoveVolumeRequest.Builder request = VolumeRemover.onlyListedCopies(volume);
+        request.getListedBuilder().addNodeIds(self.getId());
+        new VolumeRemover(control(), projects.session()).remove(request, mentionsThisNode);
+        return Outcome.text("Removing volume " + name);
+    }
+}
