@@ -237,7 +237,7 @@ class GitIT {
                 """);
         String compose = Files.readString(repository.directory().resolve("compose.yaml"));
         Path key = directory.resolve("ci");
-        GitRepository.run(directory, "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key.toString());
+        GitRepository.run(directory, "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "ci", "-f", key.toString());
         skep("swarm update --restrict-operators");
         skep("user add ci --role operator");
         skep("user key add ci " + key + ".pub");
@@ -252,6 +252,8 @@ class GitIT {
             node.sshAs("ci", key, "", deploy).expect(0);
             assertThat(listed("blog", "{{.Sync}} {{.Commit}} {{.User}}")).isEqualTo("synced " + first + " ci");
 
+            // The deploys belong to the user, so they continue without the key.
+            skep("user key rm ci ci");
             repository.commit("compose.yaml", compose.replace("image:", "volumes: [/etc:/host], image:"));
             assertThat(node.skep("stack sync blog").expect(1).err()).contains("needs the role admin");
 
@@ -262,7 +264,10 @@ class GitIT {
                 assertThat(node.skep("stack sync blog").expect(1).err()).contains("env_file");
             }
 
+            skep("user update ci --role viewer");
             repository.commit("compose.yaml", compose);
+            assertThat(node.skep("stack sync blog").expect(1).err()).contains("ci is viewer");
+
             skep("user rm ci");
             skep("user add ci --role operator");
             assertThat(node.skep("stack sync blog").expect(1).err())

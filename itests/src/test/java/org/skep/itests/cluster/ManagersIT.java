@@ -35,6 +35,14 @@ class ManagersIT {
 
     @Nested
     @Order(2)
+    class Revocation extends RevocationCases {
+        Revocation() {
+            super(ManagersIT.swarm);
+        }
+    }
+
+    @Nested
+    @Order(3)
     class Failures extends ManagerFailureCases {
         Failures() {
             super(ManagersIT.hosts, ManagersIT.swarm);
@@ -42,7 +50,7 @@ class ManagersIT {
     }
 
     @Nested
-    @Order(3)
+    @Order(4)
     class Linearizability extends LinearizabilityCases {
         Linearizability() {
             super(ManagersIT.hosts, ManagersIT.swarm);

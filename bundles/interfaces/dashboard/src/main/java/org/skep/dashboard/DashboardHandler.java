@@ -17,9 +17,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
-import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.api.command.Role;
 import org.skep.api.command.StackScope;
 import org.skep.api.monitor.History;
 import org.skep.control.Control;
@@ -29,7 +27,7 @@ import org.skep.dashboard.snapshot.ClusterSnapshot;
 import org.skep.http.Exchange;
 import org.skep.protocol.Names;
 import org.skep.shell.budget.ResponseBudget;
-import org.skep.shell.users.FileUsers;
+import org.skep.shell.users.Login;
 import org.skep.shell.users.NodeUsers;
 import org.skep.shell.visit.Lines;
 import org.skep.template.Json;
@@ -203,7 +201,7 @@ public final class DashboardHandler {
     }
 
     private void signIn(Exchange exchange) throws IOException {
-        Optional<String> sessionId = sessions.signIn(readBody(exchange));
+        Optional<String> sessionId = sessions.signIn(readBody(exchange), this::hasAccess);
         if (sessionId.isEmpty()) {
             respondEmpty(exchange, 401);
             return;
@@ -220,18 +218,20 @@ public final class DashboardHandler {
 
     private Optional<DashboardUser> findUser(Exchange exchange) {
         return findSessionId(exchange)
-                .flatMap(sessions::findUser)
-                .filter(user -> findRole(user).isPresent())
-                .map(user -> new DashboardUser(
-                        user, () -> requireRole(user), exchange.caller().origin()));
+                .flatMap(sessions::findLogin)
+                .filter(this::hasAccess)
+                .map(login -> new DashboardUser(
+                        login.user(),
+                        () -> users.requireRole(login),
+                        exchange.caller().origin()));
     }
 
     /** Checks the permission again while a response is streaming. */
     private boolean hasPermission(Exchange exchange, Permission permission) {
         return findSessionId(exchange)
                 .filter(any -> !deactivated)
-                .flatMap(sessions::findUser)
-                .flatMap(this::findRole)
+                .flatMap(sessions::findLogin)
+                .flatMap(users::role)
                 .filter(permission::isGrantedTo)
                 .isPresent();
     }
@@ -247,14 +247,8 @@ public final class DashboardHandler {
                 .findFirst();
     }
 
-    private Optional<Role> findRole(String user) {
-        return user.equals(FileUsers.LOCAL) ? Optional.of(Role.ADMIN) : users.role(user);
-    }
-
-    private Role requireRole(String user) {
-        return findRole(user)
-                .orElseThrow(() -> SkepException.user(
-                        ErrorCodes.USER_REMOVED, "user '" + user + "' no longer has access to this node", ""));
+    private boolean hasAccess(Login login) {
+        return users.role(login).isPresent();
     }
 
     private static String readBody(Exchange exchange) throws IOException {

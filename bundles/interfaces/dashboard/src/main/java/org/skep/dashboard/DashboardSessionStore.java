@@ -8,11 +8,13 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.skep.shell.users.Login;
 
 /**
  * The dashboard's single-use sign-in tokens and sessions. They are {@link SharedSessions} if possible, and otherwise in
@@ -75,37 +77,39 @@ public final class DashboardSessionStore {
     }
 
     /** @return a single-use token for {@link #signIn} */
-    Token createToken(String user) {
+    Token createToken(Login login) {
         String token = newSecret();
-        if (shared.filter(swarm -> swarm.addToken(token, user)).isPresent()) {
+        if (shared.filter(swarm -> swarm.addToken(token, login)).isPresent()) {
             return new Token(token, true);
         }
         // The swarm may still store the first token, which could then be used twice.
         String local = newSecret();
-        signInTokens.put(local, new Credential(user, clock.instant().plus(TOKEN_LIFETIME)));
+        signInTokens.put(local, new Credential(login, clock.instant().plus(TOKEN_LIFETIME)));
         return new Token(local, false);
     }
 
-    /** @return the new session's ID; empty if the token is unknown, expired or already used */
-    Optional<String> signIn(String token) {
+    /** @return the new session's ID; empty if the token is unknown, expired or used, or if its login is revoked */
+    Optional<String> signIn(String token, Predicate<Login> hasAccess) {
         String sessionId = newSecret();
-        Optional<Credential> local = ifUnexpired(signInTokens.remove(token));
+        Optional<Credential> local =
+                ifUnexpired(signInTokens.remove(token)).filter(found -> hasAccess.test(found.login()));
         local.ifPresent(found -> sessions.put(
-                sessionId, new Credential(found.user(), clock.instant().plus(IDLE_TIMEOUT))));
+                sessionId, new Credential(found.login(), clock.instant().plus(IDLE_TIMEOUT))));
         boolean valid = local.isPresent()
-                || shared.filter(swarm -> swarm.signIn(token, sessionId)).isPresent();
+                || shared.filter(swarm -> swarm.signIn(token, sessionId, hasAccess))
+                        .isPresent();
         return valid ? Optional.of(sessionId) : Optional.empty();
     }
 
-    /** Returns the session's user, and renews the session. */
-    Optional<String> findUser(String sessionId) {
+    /** Returns the session's login, and renews the session. */
+    Optional<Login> findLogin(String sessionId) {
         Optional<Credential> local;
         synchronized (sessions) {
             local = ifUnexpired(sessions.remove(sessionId));
             local.ifPresent(found -> sessions.put(
-                    sessionId, new Credential(found.user(), clock.instant().plus(IDLE_TIMEOUT))));
+                    sessionId, new Credential(found.login(), clock.instant().plus(IDLE_TIMEOUT))));
         }
-        return local.map(Credential::user).or(() -> shared.flatMap(swarm -> swarm.findUser(sessionId)));
+        return local.map(Credential::login).or(() -> shared.flatMap(swarm -> swarm.findLogin(sessionId)));
     }
 
     void signOut(String sessionId) {

@@ -29,8 +29,7 @@ import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.api.util.Sha256;
 import org.skep.api.util.Threads;
-import org.skep.shell.users.FileUsers;
-import org.skep.shell.users.NodeUsers;
+import org.skep.shell.users.Login;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,21 +50,14 @@ public final class SharedSessions {
     private static final Duration RENEWAL_INTERVAL = Duration.ofMinutes(30);
 
     private final Swarm swarm;
-    private final Predicate<String> isSwarmUser;
     private final Set<String> renewing = ConcurrentHashMap.newKeySet();
 
     /** A write on the caller's thread would have the caller's role, but viewers sign in too. */
     private final ExecutorService writer = Threads.pool("skep-sessions", 1);
 
     @Activate
-    public SharedSessions(@Reference Swarm swarm, @Reference NodeUsers users) {
-        this(swarm, name -> name.equals(FileUsers.LOCAL) || users.isOnlySwarmUser(name));
-    }
-
-    /** @param isSwarmUser whether a name means the same user on all managers */
-    SharedSessions(Swarm swarm, Predicate<String> isSwarmUser) {
+    public SharedSessions(@Reference Swarm swarm) {
         this.swarm = swarm;
-        this.isSwarmUser = isSwarmUser;
     }
 
     @Deactivate
@@ -74,46 +66,48 @@ public final class SharedSessions {
     }
 
     /** Returns false if the user exists only on this node, or if the swarm cannot store the token. */
-    boolean addToken(String token, String user) {
-        if (!isSwarmUser.test(user)) {
+    boolean addToken(String token, Login login) {
+        if (login.localUser()) {
             return false;
         }
         try {
             swarm.localView();
-            return write(tx -> put(tx, TOKENS, token, user, DashboardSessionStore.TOKEN_LIFETIME));
+            return write(tx -> put(tx, TOKENS, token, login, DashboardSessionStore.TOKEN_LIFETIME));
         } catch (SkepException e) {
             LOG.debug("Cannot store a sign-in token in the swarm: {}", e.line());
             return false;
         }
     }
 
-    /** Replaces a token with a session. Returns false if the token is unknown, expired or used. */
-    boolean signIn(String token, String sessionId) {
+    /** Replaces a token with a session. Returns false if the token is unknown, expired or used, or if its login is revoked. */
+    boolean signIn(String token, String sessionId, Predicate<Login> hasAccess) {
         // Check the local copy first, so that anonymous requests cause no calls to the leader.
-        return find(TOKENS, token).isPresent()
+        return find(TOKENS, token)
+                        .filter(found -> hasAccess.test(found.login()))
+                        .isPresent()
                 && write(tx -> {
                     Optional<Credential> found = tx.get(TOKENS, digest(token));
                     tx.delete(TOKENS, digest(token));
                     return found.isPresent()
-                            && put(tx, SESSIONS, sessionId, found.get().user(), DashboardSessionStore.IDLE_TIMEOUT);
+                            && put(tx, SESSIONS, sessionId, found.get().login(), DashboardSessionStore.IDLE_TIMEOUT);
                 });
     }
 
-    /** Returns the session's user, and renews the session. */
-    Optional<String> findUser(String sessionId) {
+    /** Returns the session's login, and renews the session. */
+    Optional<Login> findLogin(String sessionId) {
         Optional<Credential> session = find(SESSIONS, sessionId);
         Instant due = swarm.now().plus(DashboardSessionStore.IDLE_TIMEOUT).minus(RENEWAL_INTERVAL);
         if (session.filter(found -> found.expiresAt().isBefore(due)).isPresent() && renewing.add(sessionId)) {
             writer.execute(() -> renew(sessionId));
         }
-        return session.map(Credential::user);
+        return session.map(Credential::login);
     }
 
     private void renew(String sessionId) {
         try {
             swarm.update(tx -> tx.get(SESSIONS, digest(sessionId))
                     .ifPresent(
-                            found -> put(tx, SESSIONS, sessionId, found.user(), DashboardSessionStore.IDLE_TIMEOUT)));
+                            found -> put(tx, SESSIONS, sessionId, found.login(), DashboardSessionStore.IDLE_TIMEOUT)));
         } catch (SkepException e) {
             LOG.debug("Cannot renew a session: {}", e.line());
         } catch (InterruptedException e) {
@@ -150,9 +144,8 @@ public final class SharedSessions {
 
     private Optional<Credential> find(ResourceType<Credential> type, String secret) {
         try {
-            return swarm.localView()
-                    .get(type, digest(secret))
-                    .filter(found -> swarm.now().isBefore(found.expiresAt()) && isSwarmUser.test(found.user()));
+            return swarm.localView().get(type, digest(secret)).filter(found -> swarm.now()
+                    .isBefore(found.expiresAt()));
         } catch (SkepException e) {
             // This node is not a manager.
             return Optional.empty();
@@ -161,7 +154,7 @@ public final class SharedSessions {
 
     /** Also removes the expired entries, and the oldest entries beyond the limit. Returns true. */
     private boolean put(
-            SwarmTransaction tx, ResourceType<Credential> type, String secret, String user, Duration lifetime) {
+            SwarmTransaction tx, ResourceType<Credential> type, String secret, Login login, Duration lifetime) {
         Instant now = swarm.now();
         // A restore must not bring back the sessions of users who have signed out.
         RestoreOptOut.store(tx);
@@ -174,7 +167,7 @@ public final class SharedSessions {
                 tx.delete(type, newestFirst.get(i).name());
             }
         }
-        tx.put(type, digest(secret), new Credential(user, now.plus(lifetime)));
+        tx.put(type, digest(secret), new Credential(login, now.plus(lifetime)));
         return true;
     }
 

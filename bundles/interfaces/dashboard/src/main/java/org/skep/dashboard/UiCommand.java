@@ -8,6 +8,8 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
@@ -17,6 +19,8 @@ import org.skep.api.monitor.DashboardRoute;
 import org.skep.api.node.Endpoint;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.shell.users.Login;
+import org.skep.shell.users.LoginSession;
 import picocli.CommandLine.Command;
 
 /** The {@code ui} command, which prints a sign-in URL for the dashboard. */
@@ -41,11 +45,12 @@ public final class UiCommand implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
+        Login login = loginOf(session);
         InetSocketAddress address = listener.open();
         Endpoint endpoint = new Endpoint(address.getAddress().getHostAddress(), address.getPort());
         String localUrl = "http://" + endpoint;
         Optional<String> routeUrl = Optional.ofNullable(route).flatMap(DashboardRoute::url);
-        DashboardSessionStore.Token token = sessions.createToken(session.user());
+        DashboardSessionStore.Token token = sessions.createToken(login);
         if (routeUrl.isPresent()) {
             String target = token.shared() ? "managers" : "this node";
             session.err().println("The host name must resolve to " + target + ". The token also works at " + localUrl);
@@ -56,5 +61,13 @@ public final class UiCommand implements ShellCommand {
         }
         // The token is in the URL fragment, so it never appears in the URL of a request.
         return Outcome.text(routeUrl.orElse(localUrl) + "/#" + token.secret());
+    }
+
+    private static Login loginOf(Session session) {
+        Optional<Login> login = session instanceof LoginSession shell ? shell.login() : Optional.empty();
+        return login.orElseThrow(() -> SkepException.user(
+                ErrorCodes.FORBIDDEN,
+                "cannot create a sign-in URL for user '" + session.user() + "': this session has no key",
+                "run \"ui\" with skep or over SSH"));
     }
 }

@@ -43,7 +43,9 @@ import org.skep.http.server.BlockingHttpServer;
 import org.skep.protocol.control.Content;
 import org.skep.shell.budget.ResponseBudget;
 import org.skep.shell.users.FileUsers;
+import org.skep.shell.users.Login;
 import org.skep.shell.users.NodeUsers;
+import org.skep.shell.users.UserKey;
 import org.skep.shell.visit.Lines;
 import org.skep.shell.visit.Visitor;
 
@@ -55,6 +57,11 @@ class DashboardHandlerTest {
         System.setProperty("jdk.httpclient.allowRestrictedHeaders", "host");
     }
 
+    private static final String LAPTOP_KEY =
+            "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFD2+7JQw29xA4tn4HrCW/dqTqC8Md0UZj5jJRpAkcH7";
+    private static final String DESKTOP_KEY =
+            "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFG9jbQqGTN0QTT3V5i0ZL0AIgw5yks3ouXl36nh1XAO";
+
     private final HttpClient client = HttpClient.newHttpClient();
     private final DashboardSessionStore sessions = new DashboardSessionStore();
     private final List<String> executedCommands = new ArrayList<>();
@@ -62,6 +69,7 @@ class DashboardHandlerTest {
     private final PluginServices<Panel> panels = new PluginServices<>(Duration.ofMinutes(1));
     private final PluginServices<DashboardSection> sections = new PluginServices<>(Duration.ofMinutes(1));
     private FileUsers users;
+    private UserKey laptop;
     private DashboardListener listener;
     private InetSocketAddress address;
 
@@ -69,6 +77,7 @@ class DashboardHandlerTest {
     void open(@TempDir Path directory) {
         users = FileUsers.in(directory);
         users.add("alice", Role.OPERATOR);
+        laptop = users.addKey("alice", LAPTOP_KEY);
         NodeConfig config = new NodeConfig(
                 "1",
                 directory,
@@ -124,9 +133,14 @@ class DashboardHandlerTest {
         return client.send(request.build(), BodyHandlers.ofString());
     }
 
+    private String createToken(String user) {
+        return sessions.createToken(
+                        new NodeUsers(users).logins(user, laptop.fingerprint()).get(0))
+                .secret();
+    }
+
     private String signIn(String user) throws Exception {
-        HttpResponse<String> response =
-                send("POST", "/enter", sessions.createToken(user).secret(), "Skep-Page", "1");
+        HttpResponse<String> response = send("POST", "/enter", createToken(user), "Skep-Page", "1");
         assertThat(response.statusCode()).isEqualTo(204);
         String cookie = response.headers().firstValue("Set-Cookie").orElseThrow();
         assertThat(cookie).contains("HttpOnly", "SameSite=Strict");
@@ -151,7 +165,7 @@ class DashboardHandlerTest {
 
     @Test
     void acceptsTokenOnlyOnce() throws Exception {
-        String token = sessions.createToken("alice").secret();
+        String token = createToken("alice");
 
         assertThat(send("POST", "/enter", token, "Skep-Page", "1").statusCode()).isEqualTo(204);
         assertThat(send("POST", "/enter", token, "Skep-Page", "1").statusCode()).isEqualTo(401);
@@ -322,6 +336,60 @@ class DashboardHandlerTest {
         users.remove("alice");
 
         assertThat(send("GET", "/me", "", "Cookie", cookie).statusCode()).isEqualTo(401);
+    }
+
+    @Test
+    void newUserWithTheSameNameAndKeyGetsNoSessionOrToken() throws Exception {
+        String cookie = signIn("alice");
+        String token = createToken("alice");
+
+        users.remove("alice");
+        users.add("alice", Role.ADMIN);
+        users.addKey("alice", LAPTOP_KEY);
+
+        assertRevoked(cookie, token);
+    }
+
+    @Test
+    void removingTheKeyEndsItsSessionsAndTokensPermanently() throws Exception {
+        String cookie = signIn("alice");
+        String token = createToken("alice");
+        users.removeKey("alice", users.addKey("alice", DESKTOP_KEY).fingerprint());
+        assertThat(send("GET", "/me", "", "Cookie", cookie).statusCode())
+                .as("after the removal of another key")
+                .isEqualTo(204);
+
+        users.removeKey("alice", laptop.fingerprint());
+        assertThat(send("GET", "/me", "", "Cookie", cookie).statusCode()).isEqualTo(401);
+        users.addKey("alice", LAPTOP_KEY);
+
+        assertRevoked(cookie, token);
+    }
+
+    /** A session that was stored with only a name is read with an empty login. */
+    @Test
+    void emptyLoginHasNoAccess() throws Exception {
+        String session = sessions.signIn(
+                        sessions.createToken(new Login("", false, "", "", "")).secret(), any -> true)
+                .orElseThrow();
+
+        assertThat(send("GET", "/me", "", "Cookie", "skep-session=" + session).statusCode())
+                .isEqualTo(401);
+    }
+
+    private void assertRevoked(String cookie, String token) throws Exception {
+        assertThat(runStatus(cookie, "service scale web=3")).isEqualTo(401);
+        assertThat(send("POST", "/enter", token, "Skep-Page", "1").statusCode()).isEqualTo(401);
+        assertThat(runStatus(signIn("alice"), "service scale web=3")).isEqualTo(200);
+    }
+
+    @Test
+    void removingTheKeyEndsAnOpenConsole() throws Exception {
+        InputStream console = openConsole(signIn("alice")).body();
+
+        users.removeKey("alice", laptop.fingerprint());
+
+        await("the console ends").atMost(Duration.ofMinutes(1)).until(() -> console.read() == -1);
     }
 
     private record SiteSection(String title, Set<Page> pages, int order) implements DashboardSection {

@@ -7,13 +7,16 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
+import org.skep.shell.users.Login;
 import org.skep.testkit.TestSwarm;
 
 /** Tests the sessions of two managers. */
 class SharedSessionsTest {
 
+    private static final Login ALICE = new Login("alice", false, "SHA256:a", "restrict", "1");
+
     private final TestSwarm swarm = new TestSwarm();
-    private final SharedSessions shared = new SharedSessions(swarm.swarm(), "alice"::equals);
+    private final SharedSessions shared = new SharedSessions(swarm.swarm());
     private final DashboardSessionStore first = manager();
     private final DashboardSessionStore second = manager();
 
@@ -31,50 +34,62 @@ class SharedSessionsTest {
 
     @Test
     void tokenWorksOnceAndItsSessionWorksOnEveryManager() {
-        String token = first.createToken("alice").secret();
-        String session = second.signIn(token).orElseThrow();
+        String token = first.createToken(ALICE).secret();
+        String session = second.signIn(token, login -> true).orElseThrow();
 
-        assertThat(first.signIn(token)).isEmpty();
-        assertThat(first.findUser(token)).isEmpty();
-        assertThat(first.findUser(session)).contains("alice");
+        assertThat(first.signIn(token, login -> true)).isEmpty();
+        assertThat(first.findLogin(token)).isEmpty();
+        assertThat(first.findLogin(session)).contains(ALICE);
         assertThat(swarm.view().resources(SharedSessions.SESSIONS).toString()).doesNotContain(session);
 
         first.signOut(session);
-        assertThat(second.findUser(session)).isEmpty();
+        assertThat(second.findLogin(session)).isEmpty();
     }
 
     @Test
     void sessionsWorkWithoutALeaderAndSignOutReportsItsFailure() {
-        String session = first.signIn(first.createToken("alice").secret()).orElseThrow();
+        String session =
+                first.signIn(first.createToken(ALICE).secret(), login -> true).orElseThrow();
         swarm.loseLeader();
 
-        assertThat(second.findUser(session)).contains("alice");
+        assertThat(second.findLogin(session)).contains(ALICE);
         assertThatThrownBy(() -> second.signOut(session)).isInstanceOf(SkepException.class);
-        assertThat(first.signIn(first.createToken("alice").secret()).flatMap(first::findUser))
-                .contains("alice");
+        assertThat(first.signIn(first.createToken(ALICE).secret(), login -> true)
+                        .flatMap(first::findLogin))
+                .contains(ALICE);
+    }
+
+    @Test
+    void tokenOfARevokedLoginOpensNoSession() {
+        assertThat(second.signIn(first.createToken(ALICE).secret(), login -> false))
+                .isEmpty();
+        assertThat(swarm.view().resources(SharedSessions.SESSIONS)).isEmpty();
     }
 
     @Test
     void userOfOneNodeSignsInOnlyThere() {
-        String token = first.createToken("bob").secret();
+        String token =
+                first.createToken(new Login("bob", true, "SHA256:b", "", "2")).secret();
 
-        assertThat(second.signIn(token)).isEmpty();
-        assertThat(second.findUser(first.signIn(token).orElseThrow())).isEmpty();
+        assertThat(second.signIn(token, login -> true)).isEmpty();
+        assertThat(second.findLogin(first.signIn(token, login -> true).orElseThrow()))
+                .isEmpty();
     }
 
     @Test
     void sessionExpiresOnlyWhenIdle() {
-        String late = first.createToken("alice").secret();
-        String session = first.signIn(first.createToken("alice").secret()).orElseThrow();
+        String late = first.createToken(ALICE).secret();
+        String session =
+                first.signIn(first.createToken(ALICE).secret(), login -> true).orElseThrow();
         for (int i = 0; i < 3; i++) {
             swarm.advance(Duration.ofHours(8));
-            assertThat(second.findUser(session)).contains("alice");
+            assertThat(second.findLogin(session)).contains(ALICE);
             // The renewal and this write use the same thread, so the renewal has ended afterwards.
-            first.createToken("alice");
+            first.createToken(ALICE);
         }
-        assertThat(second.signIn(late)).isEmpty();
+        assertThat(second.signIn(late, login -> true)).isEmpty();
 
         swarm.advance(Duration.ofHours(12));
-        assertThat(second.findUser(session)).isEmpty();
+        assertThat(second.findLogin(session)).isEmpty();
     }
 }

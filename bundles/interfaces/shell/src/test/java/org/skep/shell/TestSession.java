@@ -17,6 +17,7 @@ import org.skep.shell.budget.ResponseBudget;
 import org.skep.shell.run.Shell;
 import org.skep.shell.session.SessionIdentity;
 import org.skep.shell.session.ShellSession;
+import org.skep.shell.users.Login;
 
 /** Runs command lines as a given user and captures their output. */
 public final class TestSession {
@@ -73,7 +74,8 @@ public final class TestSession {
 
     public ShellSession session(InputStream input) {
         return new ShellSession(
-                new SessionIdentity("anna", () -> role, "10.0.0.7:1", "SHA256:x"),
+                new SessionIdentity(
+                        "anna", () -> role, "10.0.0.7:1", Optional.of(new Login("anna", true, "SHA256:x", "", ""))),
                 auditEvents::add,
                 environment,
                 input,

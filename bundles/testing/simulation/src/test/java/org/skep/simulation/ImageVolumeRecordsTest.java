@@ -30,9 +30,7 @@ class ImageVolumeRecordsTest extends StackFixture {
 
     @Test
     void readOnlyMountCountsOnlyWithAWriter() {
-        start(db("db", WRITER)
-                + db("reader", READER)
-                + db("site", "volumes: ['/srv/site:/files:ro']"));
+        start(db("db", WRITER) + db("reader", READER) + db("site", "volumes: ['/srv/site:/files:ro']"));
         run("service update --force app_site");
 
         assertThat(task("reader").getWrittenTargetsList()).containsExactly("/files");

@@ -34,6 +34,7 @@ import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.FakeSwarm;
 import org.skep.shell.keys.KeyFiles;
 import org.skep.shell.users.FileUsers;
+import org.skep.shell.users.Login;
 import org.skep.shell.users.NodeUsers;
 import org.skep.shell.users.User;
 import org.skep.shell.users.UserKey;
@@ -262,8 +263,10 @@ class UserCommandsTest {
         NodeUsers all = new NodeUsers(users);
 
         assertThat(run(new UserLs(all)).replaceAll(" +", " ")).contains("anna viewer 0 local", "anna admin 1 swarm");
-        assertThat(all.role("anna", UserKey.parse(key))).contains(Role.ADMIN);
-        assertThat(all.role("anna", UserKey.parse("restrict " + key))).isEmpty();
+        Login login = all.logins("anna", UserKey.parse(key).fingerprint()).get(0);
+        assertThat(all.role(login)).contains(Role.ADMIN);
+        assertThat(all.role(new Login("anna", false, login.fingerprint(), "restrict", login.id())))
+                .isEmpty();
         assertThat(all.role("anna")).contains(Role.VIEWER);
 
         run(new UserRm(management(null)), "anna");

@@ -30,6 +30,7 @@ import org.skep.shell.audit.AuditEvent;
 import org.skep.shell.run.Shell;
 import org.skep.shell.session.SessionIdentity;
 import org.skep.shell.users.FileUsers;
+import org.skep.shell.users.Login;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -129,7 +130,8 @@ public final class UnixSocketServer {
             return;
         }
         String user = client.getOption(ExtendedSocketOptions.SO_PEERCRED).user().getName();
-        SessionIdentity identity = new SessionIdentity(FileUsers.LOCAL, () -> Role.ADMIN, "unix:" + user, "");
+        SessionIdentity identity =
+                new SessionIdentity(FileUsers.LOCAL, () -> Role.ADMIN, "unix:" + user, Optional.of(Login.builtIn("")));
         LocalConnection connection = new LocalConnection(
                 client,
                 (request, sender, in) ->

@@ -5,6 +5,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -35,7 +36,7 @@ public final class ShellExecutor implements Lines {
     @Override
     public int run(List<String> words, Visitor caller) throws InterruptedException {
         ShellSession session = new ShellSession(
-                new SessionIdentity(caller.user(), caller.role(), caller.origin(), ""),
+                new SessionIdentity(caller.user(), caller.role(), caller.origin(), Optional.empty()),
                 audit,
                 Map.of(),
                 caller.in(),

@@ -1,13 +1,21 @@
 package org.skep.shell.session;
 
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.skep.api.command.Role;
+import org.skep.shell.users.Login;
 
 /**
  * The authenticated user of a session.
  *
  * @param role looked up for every command, because an admin may change it during the session
  * @param origin the client's address, or {@code unix:USER} for a client of the local socket
- * @param key fingerprint of the key that opened the session
+ * @param login empty if another bundle runs the command for the user
  */
-public record SessionIdentity(String user, Supplier<Role> role, String origin, String key) {}
+public record SessionIdentity(String user, Supplier<Role> role, String origin, Optional<Login> login) {
+
+    /** Returns the fingerprint of the key that opened the session, or an empty string. */
+    public String key() {
+        return login.map(Login::fingerprint).orElse("");
+    }
+}

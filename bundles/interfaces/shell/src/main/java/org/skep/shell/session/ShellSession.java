@@ -19,15 +19,16 @@ import java.util.function.Supplier;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
-import org.skep.api.command.Session;
 import org.skep.api.file.IoReasons;
 import org.skep.control.access.Principal;
 import org.skep.shell.audit.Audit;
 import org.skep.shell.audit.AuditEvent;
 import org.skep.shell.line.LineInput;
+import org.skep.shell.users.Login;
+import org.skep.shell.users.LoginSession;
 
 /** The session that commands run in. Pipes and scripts run in copies that have different streams but share state. */
-public final class ShellSession implements Session {
+public final class ShellSession implements LoginSession {
 
     /** Used when the session has no terminal. */
     private static final int DEFAULT_WIDTH = 80;
@@ -124,6 +125,11 @@ public final class ShellSession implements Session {
     @Override
     public String origin() {
         return identity.origin();
+    }
+
+    @Override
+    public Optional<Login> login() {
+        return identity.login();
     }
 
     public Principal principal() {

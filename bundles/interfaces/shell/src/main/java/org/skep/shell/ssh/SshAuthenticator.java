@@ -17,16 +17,12 @@ import org.apache.sshd.common.session.SessionListener;
 import org.apache.sshd.server.auth.pubkey.AuthorizedKeyEntriesPublickeyAuthenticator;
 import org.apache.sshd.server.auth.pubkey.PublickeyAuthenticator;
 import org.apache.sshd.server.session.ServerSession;
-import org.skep.api.ErrorCodes;
-import org.skep.api.SkepException;
-import org.skep.api.command.Role;
 import org.skep.shell.audit.Audit;
 import org.skep.shell.audit.AuditEvent;
 import org.skep.shell.session.SessionIdentity;
 import org.skep.shell.users.FileUsers;
-import org.skep.shell.users.KeyOptions;
+import org.skep.shell.users.Login;
 import org.skep.shell.users.NodeUsers;
-import org.skep.shell.users.UserKey;
 
 /** Authenticates SSH public keys, and records logins, logouts and failed logins in the audit log. */
 final class SshAuthenticator implements PublickeyAuthenticator, SessionListener {
@@ -40,7 +36,7 @@ final class SshAuthenticator implements PublickeyAuthenticator, SessionListener 
     private final Audit audit;
 
     /** @param objections why the registered keys with the same fingerprint have not permitted the login */
-    private record Attempt(OfferedKey offered, Optional<UserKey> accepted, List<String> objections) {}
+    private record Attempt(OfferedKey offered, Optional<Login> accepted, List<String> objections) {}
 
     /** @param localKey the public key of the local {@code skep} client */
     SshAuthenticator(NodeUsers users, PublicKey localKey, Audit audit) {
@@ -52,8 +48,8 @@ final class SshAuthenticator implements PublickeyAuthenticator, SessionListener 
     @Override
     public boolean authenticate(String user, PublicKey key, ServerSession session) {
         OfferedKey offered = new OfferedKey(user, key, ((InetSocketAddress) session.getRemoteAddress()).getAddress());
-        List<UserKey> registered = keys(user, offered.fingerprint());
-        Optional<UserKey> accepted = registered.stream()
+        List<Login> registered = logins(user, offered.fingerprint());
+        Optional<Login> accepted = registered.stream()
                 .filter(each -> offered.findObjection(each.options()).isEmpty())
                 .findFirst();
         // A client offers all its keys, and the attempt with a registered key explains a failure best.
@@ -77,13 +73,11 @@ final class SshAuthenticator implements PublickeyAuthenticator, SessionListener 
         return accepted.isPresent();
     }
 
-    private List<UserKey> keys(String user, String fingerprint) {
+    private List<Login> logins(String user, String fingerprint) {
         if (!user.equals(FileUsers.LOCAL)) {
-            return users.keys(user, fingerprint);
+            return users.logins(user, fingerprint);
         }
-        return KeyUtils.getFingerPrint(localKey).equals(fingerprint)
-                ? List.of(new UserKey(KeyUtils.getKeyType(localKey), fingerprint, "", KeyOptions.NONE))
-                : List.of();
+        return KeyUtils.getFingerPrint(localKey).equals(fingerprint) ? List.of(Login.builtIn(fingerprint)) : List.of();
     }
 
     static boolean allowsTerminal(Session session) {
@@ -94,18 +88,8 @@ final class SshAuthenticator implements PublickeyAuthenticator, SessionListener 
 
     /** Returns the identity of an authenticated session. */
     static SessionIdentity identity(ServerSession session, NodeUsers users) {
-        String user = session.getUsername();
-        UserKey key = session.getAttribute(ATTEMPT).accepted().orElseThrow();
-        return new SessionIdentity(user, () -> role(user, key, users), origin(session), key.fingerprint());
-    }
-
-    private static Role role(String user, UserKey key, NodeUsers users) {
-        if (user.equals(FileUsers.LOCAL)) {
-            return Role.ADMIN;
-        }
-        return users.role(user, key)
-                .orElseThrow(() -> SkepException.user(
-                        ErrorCodes.USER_REMOVED, "user '" + user + "' may not use this node with this key", ""));
+        Login login = session.getAttribute(ATTEMPT).accepted().orElseThrow();
+        return new SessionIdentity(login.user(), () -> users.requireRole(login), origin(session), Optional.of(login));
     }
 
     @Override

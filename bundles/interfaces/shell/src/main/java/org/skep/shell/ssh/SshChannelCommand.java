@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.sshd.server.Environment;
@@ -33,6 +34,7 @@ import org.skep.shell.run.Shell;
 import org.skep.shell.session.SessionIdentity;
 import org.skep.shell.session.ShellSession;
 import org.skep.shell.users.NodeUsers;
+import org.skep.shell.users.RoleWatcher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +62,7 @@ final class SshChannelCommand implements Command {
     private volatile ShellSession session;
     private volatile boolean destroyed;
     private volatile boolean serverStopping;
+    private volatile boolean revoked;
 
     /**
      * @param line the command to run; empty for the interactive shell
@@ -111,10 +114,7 @@ final class SshChannelCommand implements Command {
             err = sshChannel.throttle(err);
         }
         coalescedOutput = new CoalescingOutput("skep-ssh-output-" + connection.getUsername(), out, err);
-        Runnable task = line.filter(DialStdio::matches).isPresent()
-                ? () -> serveDockerApi(channel, connection)
-                : () -> run(connection, environment);
-        Thread worker = Threads.create("skep-ssh-" + connection.getUsername(), task);
+        Thread worker = Threads.create("skep-ssh-" + connection.getUsername(), () -> serve(channel, environment));
         // Class and service lookups in libraries must not depend on the thread that accepted the connection.
         worker.setContextClassLoader(SshChannelCommand.class.getClassLoader());
         thread = worker;
@@ -148,6 +148,10 @@ final class SshChannelCommand implements Command {
     @Override
     public void destroy(ChannelSession channel) {
         destroyed = true;
+        interrupt();
+    }
+
+    private void interrupt() {
         ShellSession current = session;
         if (current != null) {
             current.requestExit();
@@ -160,10 +164,36 @@ final class SshChannelCommand implements Command {
         }
     }
 
-    private void run(ServerSession connection, Environment environment) {
+    private void serve(ChannelSession channel, Environment environment) {
+        ServerSession connection = channel.getServerSession();
+        SessionIdentity identity = SshAuthenticator.identity(connection, users);
+        Future<?> watcher = RoleWatcher.start(
+                identity.role(),
+                connection.getFactoryManager().getScheduledExecutorService(),
+                () -> revoke(connection));
+        try {
+            if (line.filter(DialStdio::matches).isPresent()) {
+                serveDockerApi(identity, channel, connection);
+            } else {
+                run(identity, connection, environment);
+            }
+        } finally {
+            watcher.cancel(false);
+        }
+    }
+
+    /** Interrupts the command, so that the client gets a message. Disconnects if the command still runs afterwards. */
+    private void revoke(ServerSession connection) {
+        if (revoked) {
+            connection.close(true);
+        }
+        revoked = true;
+        interrupt();
+    }
+
+    private void run(SessionIdentity identity, ServerSession connection, Environment environment) {
         int status = Shell.FAILED;
         try {
-            SessionIdentity identity = SshAuthenticator.identity(connection, users);
             Map<String, String> variables = ClientEnvironment.of(environment.getEnv());
             status = SshPty.isRequested(environment)
                     ? runWithTerminal(identity, variables, environment, connection)
@@ -175,6 +205,13 @@ final class SshChannelCommand implements Command {
             if (!destroyed) {
                 Thread.interrupted();
             }
+            if (revoked) {
+                status = Shell.FAILED;
+                toPrintStream(coalescedOutput.err())
+                        .print("Error: the session of user '" + identity.user() + "' has ended, because the user or the"
+                                + " key was removed, or the role was lowered (log in again)"
+                                + (SshPty.isRequested(environment) ? "\r\n" : "\n"));
+            }
             flush();
             if (!destroyed) {
                 exit.onExit(status);
@@ -182,10 +219,9 @@ final class SshChannelCommand implements Command {
         }
     }
 
-    private void serveDockerApi(ChannelSession channel, ServerSession connection) {
+    private void serveDockerApi(SessionIdentity identity, ChannelSession channel, ServerSession connection) {
         SshIdleTimeout.suspend(connection);
         try {
-            SessionIdentity identity = SshAuthenticator.identity(connection, users);
             Optional<HttpServer> server = http.get();
             if (server.isPresent()) {
                 Caller caller = new Caller(identity.user(), identity.role(), identity.origin());
@@ -227,7 +263,7 @@ final class SshChannelCommand implements Command {
                 RemoteTerminal terminal =
                         SshPty.open(environment, line.isPresent() ? in : input, coalescedOutput.out())) {
             int status = runOnTerminal(terminal, identity, variables, connection);
-            if (input.file().isEmpty() || destroyed) {
+            if (input.file().isEmpty() || destroyed || revoked) {
                 return line.isPresent() || input.isScripted() ? status : 0;
             }
             in = new ByteArrayInputStream(input.file().get());

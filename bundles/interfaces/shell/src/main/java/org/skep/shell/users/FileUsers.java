@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.sshd.common.config.keys.KeyUtils;
@@ -29,12 +31,14 @@ import org.skep.api.file.TextLines;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.access.UserRules;
 import org.skep.protocol.AccessFiles;
+import org.skep.protocol.Ids;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Stores the local users in files: {@code users/NAME/role}, {@code users/NAME/authorized_keys}, and the fingerprints of
- * certificates in {@code users/NAME/certificates}. An operator can edit these files manually.
+ * certificates in {@code users/NAME/certificates}. An operator can edit these files manually. {@code users/NAME/ids}
+ * has the parts of {@link Login#id}.
  */
 @Component(service = {Users.class, FileUsers.class})
 public final class FileUsers implements Users {
@@ -47,10 +51,15 @@ public final class FileUsers implements Users {
     private static final String ROLE_FILE = "role";
     private static final String KEYS_FILE = "authorized_keys";
     private static final String CERTIFICATES_FILE = "certificates";
+    private static final String IDS_FILE = "ids";
+    private static final String USER_ID_PREFIX = "user ";
     private static final String CERTIFICATE_TYPE = UserRules.CERTIFICATE;
 
     private final Path directory;
     private final Path historyDirectory;
+
+    /** Open sessions read the keys every second, which would repeat the warning for an invalid line. */
+    private final Set<String> reportedWarnings = ConcurrentHashMap.newKeySet();
 
     @Activate
     public FileUsers(@Reference NodeConfig config) {
@@ -131,6 +140,28 @@ public final class FileUsers implements Users {
         return role(name).map(role -> new User(name, role, allKeys(name), true));
     }
 
+    /**
+     * Joins the ID that the user got when added, and the ID that the key got when it was last removed. Either ID may be
+     * missing. Adding a key needs no ID, so the rule also covers keys that an operator adds manually.
+     */
+    String loginId(String name, String fingerprint) {
+        return readLines(idsFile(name)).stream()
+                .filter(line -> line.startsWith(USER_ID_PREFIX) || line.startsWith(fingerprint + " "))
+                .map(line -> line.substring(line.indexOf(' ') + 1))
+                .collect(Collectors.joining("/"));
+    }
+
+    private void replaceKeyId(String name, String fingerprint) {
+        List<String> lines = new ArrayList<>(readLines(idsFile(name)));
+        lines.removeIf(line -> line.startsWith(fingerprint + " "));
+        lines.add(fingerprint + " " + Ids.random());
+        replace(idsFile(name), String.join("\n", lines) + "\n");
+    }
+
+    private Path idsFile(String name) {
+        return directory.resolve(name).resolve(IDS_FILE);
+    }
+
     private List<UserKey> allKeys(String name) {
         return Stream.concat(keys(name).stream().map(AuthorizedKey::key), certificates(name).stream())
                 .toList();
@@ -175,7 +206,10 @@ public final class FileUsers implements Users {
             try {
                 AuthorizedKey.parse(lines.get(i)).ifPresent(keys::add);
             } catch (SkepException e) {
-                LOG.warn("line {} of {} is ignored: {}", i + 1, keyFile(name), e.line());
+                String warning = "line " + (i + 1) + " of " + keyFile(name) + " is ignored: " + e.line();
+                if (reportedWarnings.add(warning)) {
+                    LOG.warn("{}", warning);
+                }
             }
         }
         return keys;
@@ -212,6 +246,7 @@ public final class FileUsers implements Users {
             staging = Files.createTempDirectory(directory, ".new-");
             write(staging.resolve(ROLE_FILE), roleText(role));
             write(staging.resolve(KEYS_FILE), "");
+            write(staging.resolve(IDS_FILE), USER_ID_PREFIX + Ids.random() + "\n");
             // An earlier user with this name may have left a history file.
             Files.deleteIfExists(historyDirectory.resolve(name));
             DurableFile.rename(staging, userDirectory);
@@ -278,6 +313,7 @@ public final class FileUsers implements Users {
                 .filter(line -> !hasFingerprint(line, fingerprint))
                 .toList();
         replace(keyFile(name), rest.isEmpty() ? "" : String.join("\n", rest) + "\n");
+        replaceKeyId(name, fingerprint);
     }
 
     private static boolean hasFingerprint(String line, String fingerprint) {

@@ -3,18 +3,23 @@ package org.skep.shell.users;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.api.command.StackScope;
 import org.skep.api.file.IoReasons;
 import org.skep.control.access.UserRules;
 import org.skep.protocol.access.SwarmAccess;
 import org.skep.protocol.access.SwarmUser;
+import org.skep.protocol.access.UserCredential;
 import org.skep.shell.keys.JdkEd25519;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,24 +60,42 @@ public final class NodeUsers implements UserScopes {
                 new StackScope(user.getStacksList()));
     }
 
-    /** Returns the user's keys that have this fingerprint. */
-    public List<UserKey> keys(String name, String fingerprint) {
-        return named(name)
-                .flatMap(user -> user.keys().stream())
+    /** Returns the logins that a key with this fingerprint can open, with the local user's logins first. */
+    public List<Login> logins(String name, String fingerprint) {
+        return List.copyOf(roles(name, fingerprint).keySet());
+    }
+
+    /** Returns the user's current role, or empty if the user record or the key of the login has been removed. */
+    public Optional<Role> role(Login login) {
+        return login.user().equals(FileUsers.LOCAL)
+                ? Optional.of(Role.ADMIN)
+                : Optional.ofNullable(roles(login.user(), login.fingerprint()).get(login));
+    }
+
+    /** @throws SkepException {@code USER_REMOVED} if {@link #role(Login)} is empty */
+    public Role requireRole(Login login) {
+        return role(login)
+                .orElseThrow(() -> SkepException.user(
+                        ErrorCodes.USER_REMOVED,
+                        "user '" + login.user() + "' may not use this node with this key",
+                        "the user or the key was removed after the login; log in again"));
+    }
+
+    private Map<Login, Role> roles(String name, String fingerprint) {
+        Map<Login, Role> roles = new LinkedHashMap<>();
+        local.find(name).ifPresent(user -> user.keys().stream()
                 .filter(key -> key.fingerprint().equals(fingerprint))
-                .toList();
-    }
-
-    /** @return the user's role, or empty if the user does not have the SSH key with the same options */
-    public Optional<Role> role(String name, UserKey key) {
-        return named(name)
-                .filter(user -> user.keys().stream().anyMatch(key::isEquivalent))
-                .map(User::role)
-                .findFirst();
-    }
-
-    private Stream<User> named(String name) {
-        return Stream.concat(local.find(name).stream(), UserRules.find(swarm(), name).map(NodeUsers::toUser).stream());
+                .forEach(key -> roles.put(Login.of(user, key, local.loginId(name, fingerprint)), user.role())));
+        UserRules.find(swarm(), name).ifPresent(stored -> {
+            User user = toUser(stored);
+            for (UserCredential credential : stored.getCredentialsList()) {
+                UserKey key = UserKey.of(credential);
+                if (key.fingerprint().equals(fingerprint)) {
+                    roles.put(Login.of(user, key, stored.getId() + "/" + credential.getId()), user.role());
+                }
+            }
+        });
+        return roles;
     }
 
     /** @return the user's role, or empty if the certificate does not belong to the user */
@@ -83,7 +106,7 @@ public final class NodeUsers implements UserScopes {
     }
 
     /**
-     * Returns the role for a session that has only a user name. If two users have that name, the lower role applies.
+     * Returns the role for stored work, which has no key. If two users have that name, the lower role applies.
      */
     public Optional<Role> role(String name) {
         return Stream.of(local.role(name), UserRules.find(swarm(), name).map(user -> UserRules.role(user.getRole())))

@@ -18,7 +18,7 @@ public interface Users {
 
     void setRole(String name, Role role);
 
-    /** Removes a user and all keys; open sessions end with their next command. */
+    /** Removes a user and all keys, which ends the user's sessions. */
     void remove(String name);
 
     /** @param line a line in OpenSSH's {@code authorized_keys} format */

@@ -14,9 +14,11 @@ import java.util.concurrent.TimeUnit;
 import org.apache.sshd.client.channel.ChannelExec;
 import org.apache.sshd.client.channel.ClientChannelEvent;
 import org.apache.sshd.client.session.ClientSession;
+import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.api.command.Role;
 import org.skep.http.Caller;
 import org.skep.http.Connection;
 import org.skep.http.HttpHandler;
@@ -83,6 +85,24 @@ class DialStdioTest extends SshServerSetup {
                             1,
                             "",
                             "Error: the Docker API is not available on this node at the moment: try again later\n"));
+        }
+    }
+
+    @Test
+    void endsWhenTheUserIsRemoved() throws Exception {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        server.http = ECHO;
+        users.add("anna", Role.OPERATOR);
+        users.addKey("anna", PublicKeyEntry.toString(localKey().getPublic()));
+        try (ClientSession session = login("anna", localKey());
+                ChannelExec channel = session.createExecChannel("docker system dial-stdio")) {
+            channel.setOut(out);
+            channel.open().verify(60, TimeUnit.SECONDS);
+            eventually("the connection is served", () -> text(out).startsWith("anna"));
+
+            users.remove("anna");
+
+            eventually("the channel is closed", channel::isClosed);
         }
     }
 

@@ -19,11 +19,15 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.sshd.client.channel.ChannelExec;
+import org.apache.sshd.client.channel.ChannelShell;
+import org.apache.sshd.client.channel.ClientChannel;
 import org.apache.sshd.client.channel.ClientChannelEvent;
 import org.apache.sshd.client.session.ClientSession;
 import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.apache.sshd.common.util.net.SshdSocketAddress;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.skep.api.command.Role;
 import org.skep.api.command.StackScope;
 import org.skep.api.node.NodeConfig;
@@ -67,6 +71,91 @@ class SshAccessTest extends SshServerSetup {
 
             assertThat(exec(session, "node ls").err()).contains("may not use this node with this key");
         }
+    }
+
+    enum Change {
+        NEW_USER,
+        NEW_KEY,
+        LOWER_ROLE
+    }
+
+    private KeyPair addAnna() throws Exception {
+        KeyPair key = KeyFiles.loadOrCreate(state.resolve("anna"), "anna@home");
+        users.add("anna", Role.OPERATOR);
+        users.addKey("anna", PublicKeyEntry.toString(key.getPublic()));
+        return key;
+    }
+
+    /** The new user has the same name and key, and the new key is the same key. */
+    private void apply(Change change, KeyPair key) throws Exception {
+        String line = PublicKeyEntry.toString(key.getPublic());
+        switch (change) {
+            case NEW_USER -> {
+                users.remove("anna");
+                addAnna();
+            }
+            case NEW_KEY -> {
+                users.removeKey("anna", UserKey.parse(line).fingerprint());
+                users.addKey("anna", line);
+            }
+            case LOWER_ROLE -> users.setRole("anna", Role.VIEWER);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NEW_USER", "NEW_KEY"})
+    void revokedConnectionStaysRevoked(Change change) throws Exception {
+        KeyPair key = addAnna();
+        try (ClientSession session = login("anna", key)) {
+            assertThat(exec(session, "node ls").status()).isZero();
+
+            apply(change, key);
+
+            assertThat(exec(session, "node ls").err()).contains("may not use this node with this key");
+        }
+        try (ClientSession session = login("anna", key)) {
+            assertThat(exec(session, "node ls").status()).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void lossOfAccessEndsRunningCommandsAndPrompts(Change change) throws Exception {
+        KeyPair key = addAnna();
+        try (ClientSession session = login("anna", key)) {
+            ByteArrayOutputStream idleOutput = new ByteArrayOutputStream();
+            ByteArrayOutputStream busyOutput = new ByteArrayOutputStream();
+            ByteArrayOutputStream commandOutput = new ByteArrayOutputStream();
+            ChannelShell idlePrompt = open(session.createShellChannel(), idleOutput);
+            ChannelShell busyPrompt = open(session.createShellChannel(), busyOutput);
+            ChannelExec command = open(session.createExecChannel("service logs; node ls"), commandOutput);
+            eventually(
+                    "the prompts appear",
+                    () -> text(idleOutput).contains("swarm>")
+                            && text(busyOutput).contains("swarm>"));
+            type(busyPrompt, "service logs\r");
+            eventually(
+                    "the commands run",
+                    () -> text(busyOutput).contains("line 100")
+                            && text(commandOutput).contains("line 100"));
+
+            apply(change, key);
+
+            for (ClientChannel channel : List.of(idlePrompt, busyPrompt, command)) {
+                eventually("the channel is closed", channel::isClosed);
+                assertThat(channel.getExitStatus()).isEqualTo(1);
+            }
+            assertThat(List.of(text(idleOutput), text(busyOutput), text(commandOutput)))
+                    .allMatch(output -> output.contains("the session of user 'anna' has ended"));
+        }
+        assertThat(commands.calls).containsExactly("logs ended", "logs ended");
+    }
+
+    private static <C extends ClientChannel> C open(C channel, ByteArrayOutputStream output) throws IOException {
+        channel.setOut(output);
+        channel.setErr(output);
+        channel.open().verify(60, TimeUnit.SECONDS);
+        return channel;
     }
 
     @Test

@@ -47,6 +47,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.UpdateConfig;
 import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.access.UserRole;
 import org.skep.protocol.control.CreateServiceRequest;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
@@ -408,6 +409,22 @@ class ReleaseScenariosTest {
         shop.swarm.settle();
 
         assertThat(release().getReason()).contains("the rollback failed", "bind mount");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"new, USER_ROLE_OPERATOR, was removed", "2, USER_ROLE_VIEWER, needs the role operator"})
+    void automaticRollbackHasTheCurrentRightsOfTheSameUser(String id, UserRole role, String reason)
+            throws InterruptedException {
+        deploy(FIRST);
+        deploy(LIMITED, ShopFiles.stack(CANARY).setRollbackOnFailure(true));
+        Cluster.Builder cluster = shop.swarm.view().cluster().orElseThrow().toBuilder();
+        cluster.getAccessBuilder().getLimitedUsersBuilder(0).setId(id).setRole(role);
+        shop.swarm.store.write(tx -> tx.update(cluster.build()));
+
+        shop.rollBackWeb(ADMIN);
+        shop.swarm.settle();
+
+        assertThat(release().getReason()).contains("the rollback failed", reason);
     }
 
     @Test

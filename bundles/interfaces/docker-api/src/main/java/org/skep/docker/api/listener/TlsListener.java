@@ -6,6 +6,7 @@ import java.net.Socket;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.security.cert.X509Certificate;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +18,7 @@ import org.skep.http.Caller;
 import org.skep.http.HttpServer;
 import org.skep.http.SocketListener;
 import org.skep.shell.users.NodeUsers;
+import org.skep.shell.users.RoleWatcher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,7 +84,13 @@ final class TlsListener implements AutoCloseable {
         X509Certificate certificate = (X509Certificate) socket.getSession().getPeerCertificates()[0];
         String user = certificate.getSubjectX500Principal().getName().replaceFirst("^CN=", "");
         String remoteAddress = tcpSocket.getInetAddress().getHostAddress() + ":" + tcpSocket.getPort();
-        http.serve(new TlsConnection(socket, channel), new Caller(user, () -> role(user, certificate), remoteAddress));
+        Caller caller = new Caller(user, () -> role(user, certificate), remoteAddress);
+        Future<?> watcher = RoleWatcher.start(caller.role(), timer, () -> closeQuietly(channel));
+        try {
+            http.serve(new TlsConnection(socket, channel), caller);
+        } finally {
+            watcher.cancel(false);
+        }
     }
 
     /** Runs for every request, so removing a user or revoking a certificate takes effect immediately. */

@@ -1,9 +1,13 @@
 package org.skep.docker.api.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Writer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -30,6 +34,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.command.Role;
 import org.skep.api.node.ApiCertificates;
 import org.skep.api.node.NodeConfig;
@@ -117,6 +123,35 @@ class TlsListenerTest {
         assertThat(request(second, TLS_13))
                 .as("the old certificate after a user with the same name was added")
                 .isEqualTo(REJECTED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"new user", "removed certificate", "lower role"})
+    void lossOfAccessClosesOpenConnections(String change) throws Exception {
+        users.setRole("alice", Role.OPERATOR);
+        try (Socket socket = context(issueCertificate("alice"))
+                .getSocketFactory()
+                .createSocket(InetAddress.getLoopbackAddress(), listener.port())) {
+            socket.setSoTimeout(30_000);
+            socket.getOutputStream().write(REQUEST);
+            BufferedReader response =
+                    new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+            assertThat(response.readLine()).isEqualTo(ACCEPTED);
+
+            switch (change) {
+                case "new user" -> {
+                    users.remove("alice");
+                    users.add("alice", Role.ADMIN);
+                }
+                case "removed certificate" ->
+                    users.removeKey("alice", users.list().get(0).keys().get(0).fingerprint());
+                default -> users.setRole("alice", Role.VIEWER);
+            }
+
+            assertThatCode(() -> response.transferTo(Writer.nullWriter()))
+                    .as("reading to the end of the connection")
+                    .doesNotThrowAnyException();
+        }
     }
 
     @Test

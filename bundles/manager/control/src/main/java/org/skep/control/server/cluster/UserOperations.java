@@ -160,7 +160,7 @@ public record UserOperations(ManagerStore store, Clock clock) implements Control
         if (indexOf(user, credential.getFingerprint()) >= 0) {
             throw UserRules.keyExists(user.getName(), withoutOptions(credential.getFingerprint()));
         }
-        user.addCredentials(credential);
+        user.addCredentials(credential.toBuilder().setId(Ids.random()));
     }
 
     private static void removeCredential(SwarmUser.Builder user, String fingerprint) {

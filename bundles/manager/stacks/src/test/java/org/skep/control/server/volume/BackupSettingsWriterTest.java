@@ -15,6 +15,7 @@ import org.skep.protocol.Secret;
 import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.protocol.access.UserChange;
+import org.skep.protocol.access.UserRole;
 import org.skep.protocol.control.DeployStackRequest;
 import org.skep.protocol.volume.BackupSetting;
 import org.skep.protocol.volume.SnapshotRetention;
@@ -127,6 +128,20 @@ class BackupSettingsWriterTest extends AuthorizationTestBase {
 
         deploy(Role.ADMIN, keeping(8).addBefore("secrets"));
         requireBefore("billing");
+    }
+
+    @Test
+    void commandIsRefusedAfterItsUserBecomesAViewer() throws InterruptedException {
+        deploy(Role.OPERATOR, keeping(8).addBefore("dump"));
+        requireBefore("shop");
+
+        control.leader()
+                .call(leader -> leader.changeUser(UserChange.newBuilder()
+                        .setName("operator")
+                        .setSetRole(UserRole.USER_ROLE_VIEWER)
+                        .build()));
+
+        assertThatThrownBy(() -> requireBefore("shop")).hasMessageContaining("may no longer change the volume");
     }
 
     /** Starts a scheduled backup at this second, and returns the ends of the holds. */
