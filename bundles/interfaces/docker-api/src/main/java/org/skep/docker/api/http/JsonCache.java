@@ -24,8 +24,11 @@ public final class JsonCache<T extends Message> {
 
     /** @param toJson converts an object to maps and lists; the result must depend only on the object */
     public byte[] encodeList(List<T> objects, Function<T, ?> toJson) {
-        List<byte[]> elements =
-                objects.stream().map(object -> encode(object, toJson)).toList();
+        return join(objects.stream().map(object -> encode(object, toJson)).toList());
+    }
+
+    /** Returns the JSON array of encoded elements, as one line. */
+    static byte[] join(List<byte[]> elements) {
         // Allocate the exact size, because a growing buffer needs up to three times the memory.
         int commas = Math.max(0, elements.size() - 1);
         int size = elements.stream().mapToInt(element -> element.length).sum() + commas + "[]\n".length();

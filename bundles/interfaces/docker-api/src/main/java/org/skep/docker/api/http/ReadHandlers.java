@@ -1,15 +1,24 @@
 package org.skep.docker.api.http;
 
+import com.google.protobuf.Message;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.skep.shell.budget.ResponseBudget;
+import org.skep.template.Json;
 
 /**
  * Creates handlers that read swarm state. Many clients poll these routes, so identical concurrent requests share one
  * read.
  */
 public final class ReadHandlers {
+
+    /** The field names and default values in the JSON of an object, which the serialized object does not have. */
+    private static final long JSON_OVERHEAD_BYTES = 400;
 
     private final SharedReads sharedReads = new SharedReads(Duration.ofSeconds(1));
     private final ResponseBudget budget;
@@ -18,9 +27,29 @@ public final class ReadHandlers {
         this.budget = budget;
     }
 
-    /** Returns the budget, for routes that reserve memory before they build a response. */
-    public ResponseBudget budget() {
-        return budget;
+    /** Reserves memory for the list before any of its JSON exists. */
+    public <T extends Message> byte[] encodeList(List<T> objects, Function<T, ?> toJson) {
+        return reserveFor(
+                objects,
+                () -> JsonCache.join(objects.stream()
+                        .map(object -> Json.compact(toJson.apply(object)).getBytes(StandardCharsets.UTF_8))
+                        .toList()));
+    }
+
+    /** Reserves memory while a response with these objects is built. */
+    public byte[] reserveFor(List<? extends Message> objects, Supplier<byte[]> encode) {
+        return budget.reserve(objects, estimateJsonBytes(objects), encode::get);
+    }
+
+    /** @throws org.skep.api.SkepException if a response with these objects can never fit */
+    public void checkSize(Collection<? extends Message> objects) {
+        budget.checkSize(estimateJsonBytes(objects));
+    }
+
+    private static long estimateJsonBytes(Collection<? extends Message> objects) {
+        return objects.stream()
+                .mapToLong(object -> JSON_OVERHEAD_BYTES + 2L * object.getSerializedSize())
+                .sum();
     }
 
     /** @param read returns the response as maps and lists; the response may depend only on the user's stacks */

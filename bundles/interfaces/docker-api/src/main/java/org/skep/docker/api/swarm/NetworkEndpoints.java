@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.network.ContainerNetworks;
 import org.skep.api.network.HostRoutes;
@@ -64,7 +65,7 @@ public record NetworkEndpoints(
     private static final String SELF = "self";
 
     public void register(ApiRouter routes) {
-        routes.get("/networks", reads.of(this::list))
+        routes.get("/networks", reads.encoded(this::list))
                 .get("/networks/{}", this::inspect)
                 .add("POST", "/networks/create", MANAGE_NETWORKS, this::create)
                 .add("POST", "/networks/prune", MANAGE_NETWORKS, this::prune)
@@ -76,22 +77,28 @@ public record NetworkEndpoints(
         return id.equals(reference) || reference.length() >= SHORT_ID_LENGTH && id.startsWith(reference);
     }
 
-    private List<?> list(ApiCall call) {
+    private byte[] list(ApiCall call) {
         Filters filters = call.filters("dangling", "driver", "id", "label", "name", "scope", "type");
-        List<Object> all = new ArrayList<>();
         boolean isManager = managerCheck.isManager();
         List<Network> swarmNetworks =
                 isManager ? control.networks().list() : new WorkerNetworks(engine, assigned.get()).all();
         Set<String> usedIds =
                 filters.get("dangling").isEmpty() ? Set.of() : isManager ? usedNetworkIds() : ids(swarmNetworks);
-        swarmNetworks.stream()
+        List<Network> stored = swarmNetworks.stream()
                 .filter(network -> !NetworkTree.builtin(network) && matches(filters, network, usedIds))
-                .map(network -> NetworkTree.of(network).build())
-                .forEach(all::add);
-        engine.getList("/networks?" + call.exchange().rawQuery()).stream()
+                .toList();
+        List<Map<String, Object>> local = engine
+                .getList("/networks?" + call.exchange().rawQuery())
+                .stream()
                 .filter(network -> !backsSwarmNetwork(network))
-                .forEach(all::add);
-        return all;
+                .toList();
+        return reads.reserveFor(
+                stored,
+                () -> ApiCall.toJsonLine(Stream.concat(
+                                stored.stream()
+                                        .map(network -> NetworkTree.of(network).build()),
+                                local.stream())
+                        .toList()));
     }
 
     private static boolean backsSwarmNetwork(Map<String, Object> network) {

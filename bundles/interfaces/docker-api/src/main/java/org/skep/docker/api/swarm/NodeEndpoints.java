@@ -18,15 +18,15 @@ import org.skep.protocol.Node;
 public record NodeEndpoints(Control control, ReadHandlers reads) {
 
     public void register(ApiRouter routes) {
-        routes.get("/nodes", reads.of(this::list))
+        routes.get("/nodes", reads.encoded(this::list))
                 .get("/nodes/{}", reads.of(call -> NodeTree.of(control.nodes().get(call.name()))))
                 .add("POST", "/nodes/{}/update", MANAGE_NODES, this::update)
                 .add("DELETE", "/nodes/{}", MANAGE_NODES, this::remove);
     }
 
-    private List<?> list(ApiCall call) {
+    private byte[] list(ApiCall call) {
         Filters filters = call.filters("id", "label", "membership", "name", "node.label", "role");
-        return control.nodes().list().stream()
+        List<Node> nodes = control.nodes().list().stream()
                 .filter(node -> filters.matchesPrefix("id", node.getId())
                         && filters.matchesPrefix("name", node.getDescription().getHostname())
                         && filters.matchesLabels(
@@ -35,8 +35,8 @@ public record NodeEndpoints(Control control, ReadHandlers reads) {
                                 "node.label", node.getSpec().getAnnotations().getLabelsMap())
                         && filters.matchesKeyword("role", List.of("worker", "manager"), NodeTree.role(node.getRole()))
                         && filters.matchesKeyword("membership", List.of("accepted", "pending"), membership(node)))
-                .map(NodeTree::of)
                 .toList();
+        return reads.encodeList(nodes, NodeTree::of);
     }
 
     private static String membership(Node node) {

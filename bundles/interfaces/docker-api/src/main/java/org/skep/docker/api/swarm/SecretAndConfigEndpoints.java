@@ -28,7 +28,7 @@ public record SecretAndConfigEndpoints(Control control, ReadHandlers reads) {
     private static final int TEMPLATING_VERSION = 37;
 
     public void register(ApiRouter routes) {
-        routes.add("GET", "/secrets", SECRETS_VERSION, READ, reads.of(this::listSecrets))
+        routes.add("GET", "/secrets", SECRETS_VERSION, READ, reads.encoded(this::listSecrets))
                 .add(
                         "GET",
                         "/secrets/{}",
@@ -41,7 +41,7 @@ public record SecretAndConfigEndpoints(Control control, ReadHandlers reads) {
                     control.secrets().remove(call.name());
                     call.respondEmpty(204);
                 })
-                .add("GET", "/configs", CONFIGS_VERSION, READ, reads.of(this::listConfigs))
+                .add("GET", "/configs", CONFIGS_VERSION, READ, reads.encoded(this::listConfigs))
                 .add(
                         "GET",
                         "/configs/{}",
@@ -56,22 +56,22 @@ public record SecretAndConfigEndpoints(Control control, ReadHandlers reads) {
                 });
     }
 
-    private List<?> listSecrets(ApiCall call) {
+    private byte[] listSecrets(ApiCall call) {
         Filters filters = filters(call);
-        return control.secrets().list().stream()
+        List<Secret> secrets = control.secrets().list().stream()
                 .filter(secret ->
                         matches(filters, secret.getId(), secret.getSpec().getAnnotations()))
-                .map(ContentTree::of)
                 .toList();
+        return reads.encodeList(secrets, ContentTree::of);
     }
 
-    private List<?> listConfigs(ApiCall call) {
+    private byte[] listConfigs(ApiCall call) {
         Filters filters = filters(call);
-        return control.configs().list().stream()
+        List<Config> configs = control.configs().list().stream()
                 .filter(config ->
                         matches(filters, config.getId(), config.getSpec().getAnnotations()))
-                .map(ContentTree::of)
                 .toList();
+        return reads.encodeList(configs, ContentTree::of);
     }
 
     private static Filters filters(ApiCall call) {

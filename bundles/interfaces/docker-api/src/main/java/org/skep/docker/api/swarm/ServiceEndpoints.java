@@ -50,18 +50,18 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
     private static final String TASK_TEMPLATE = "TaskTemplate";
 
     public void register(ApiRouter routes) {
-        routes.get("/services", reads.of(this::list))
+        routes.get("/services", reads.encoded(this::list))
                 .get("/services/{}", reads.of(this::inspect))
                 .add("POST", "/services/create", MANAGE_SERVICES, this::create)
                 .add("POST", "/services/{}/update", MANAGE_SERVICES, this::update)
                 .add("DELETE", "/services/{}", MANAGE_SERVICES, this::remove);
     }
 
-    private List<?> list(ApiCall call) {
+    private byte[] list(ApiCall call) {
         Filters filters = call.filters("id", "label", "mode", "name", "runtime");
         boolean includeStatus = call.strictFlag("status");
         Map<String, TaskCounts> taskCounts = includeStatus ? control.tasks().counts() : Map.of();
-        return control.services().list().stream()
+        List<Service> services = control.services().list().stream()
                 .filter(service -> filters.matchesPrefix("id", service.getId())
                         && filters.matchesPrefix(
                                 "name", service.getSpec().getAnnotations().getName())
@@ -69,20 +69,19 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
                                 "label", service.getSpec().getAnnotations().getLabelsMap())
                         && filters.matchesKeyword("mode", MODES, mode(service.getSpec()))
                         && filters.matchesKeyword("runtime", List.of("container", "plugin"), "container"))
-                .map(service -> {
-                    Map<String, Object> json = toJson(call, service, /* insertDefaults= */ false);
-                    if (includeStatus) {
-                        json.put(
-                                "ServiceStatus",
-                                ServiceTaskCounts.of(
-                                                service,
-                                                taskCounts.getOrDefault(
-                                                        service.getId(), TaskCounts.getDefaultInstance()))
-                                        .toJson());
-                    }
-                    return json;
-                })
                 .toList();
+        return reads.encodeList(services, service -> {
+            Map<String, Object> json = toJson(call, service, /* insertDefaults= */ false);
+            if (includeStatus) {
+                json.put(
+                        "ServiceStatus",
+                        ServiceTaskCounts.of(
+                                        service,
+                                        taskCounts.getOrDefault(service.getId(), TaskCounts.getDefaultInstance()))
+                                .toJson());
+            }
+            return json;
+        });
     }
 
     private static String mode(ServiceSpec spec) {

@@ -1,7 +1,6 @@
 package org.skep.docker.api.swarm;
 
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,9 +34,6 @@ public record TaskEndpoints(Control control, ReadHandlers reads, JsonCache<Task>
             .map(Tree::word)
             .toList();
 
-    /** The field names and default values in the JSON of a task, which the serialized task does not have. */
-    private static final long JSON_OVERHEAD_BYTES = 400;
-
     public TaskEndpoints(Control control, ReadHandlers reads) {
         this(control, reads, new JsonCache<>());
     }
@@ -57,7 +53,7 @@ public record TaskEndpoints(Control control, ReadHandlers reads, JsonCache<Task>
                 call.filters("id", "label", "name", "node", "service", "desired-state", "runtime", "_up-to-date");
         if (filters.values().isEmpty()) {
             // Refuse before the leader sorts and sends all tasks.
-            reads.budget().checkSize(estimateJsonBytes(control.localTasks().all()));
+            reads.checkSize(control.localTasks().all());
         }
         Set<String> serviceIds = resolveIds(
                 filters.get("service"),
@@ -79,18 +75,9 @@ public record TaskEndpoints(Control control, ReadHandlers reads, JsonCache<Task>
                                 && filters.matchesKeyword("runtime", List.of("container", "plugin"), "container")
                                 && filters.matchesFlag("_up-to-date", upToDate.test(task)))
                 .toList();
-        return reads.budget()
-                .reserve(
-                        tasks,
-                        estimateJsonBytes(tasks),
-                        () -> jsonCache.encodeList(
-                                tasks, TaskTree.sharing().compose(TaskEndpoints::withContainerStatus)));
-    }
-
-    private static long estimateJsonBytes(Collection<Task> tasks) {
-        return tasks.stream()
-                .mapToLong(task -> JSON_OVERHEAD_BYTES + 2L * task.getSerializedSize())
-                .sum();
+        return reads.reserveFor(
+                tasks,
+                () -> jsonCache.encodeList(tasks, TaskTree.sharing().compose(TaskEndpoints::withContainerStatus)));
     }
 
     /** Swarm visualizers read the container ID of every assigned task, so the field must exist even if it is empty. */

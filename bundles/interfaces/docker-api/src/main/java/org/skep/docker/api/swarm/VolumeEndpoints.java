@@ -52,7 +52,7 @@ public record VolumeEndpoints(
     private static final int PRUNE_KEEPS_NAMED_VERSION = 42;
 
     public void register(ApiRouter routes) {
-        routes.get("/volumes", reads.of(this::list))
+        routes.get("/volumes", reads.encoded(this::list))
                 .get("/volumes/{}", this::inspect)
                 .add("POST", "/volumes/create", MANAGE_VOLUMES, this::create)
                 .add("POST", "/volumes/prune", MANAGE_VOLUMES, this::prune)
@@ -62,7 +62,7 @@ public record VolumeEndpoints(
                 .add("DELETE", "/volumes/{}", MANAGE_VOLUMES, this::remove);
     }
 
-    private Object list(ApiCall call) {
+    private byte[] list(ApiCall call) {
         Filters filters = call.filters("dangling", "driver", "label", "name");
         Set<String> namesUsedByServices = filters.get("dangling").isEmpty() ? Set.of() : usedByServices();
         Map<String, Object> volumesByName = new LinkedHashMap<>();
@@ -71,15 +71,18 @@ public record VolumeEndpoints(
                 // it.
                 .filter(volume -> !namesUsedByServices.contains(name(volume)) || filters.matchesFlag("dangling", false))
                 .forEach(volume -> volumesByName.put(name(volume), volume.value()));
-        if (managerCheck.isManager()) {
-            control.volumes().list().stream()
-                    .filter(volume -> matches(filters, volume, namesUsedByServices))
-                    .forEach(volume -> volumesByName.putIfAbsent(name(volume), VolumeTree.of(volume)));
-        }
-        return new Tree()
-                .put("Volumes", List.copyOf(volumesByName.values()))
-                .put("Warnings", null)
-                .build();
+        List<Volume> stored = managerCheck.isManager()
+                ? control.volumes().list().stream()
+                        .filter(volume -> matches(filters, volume, namesUsedByServices))
+                        .toList()
+                : List.of();
+        return reads.reserveFor(stored, () -> {
+            stored.forEach(volume -> volumesByName.putIfAbsent(name(volume), VolumeTree.of(volume)));
+            return ApiCall.toJsonLine(new Tree()
+                    .put("Volumes", List.copyOf(volumesByName.values()))
+                    .put("Warnings", null)
+                    .build());
+        });
     }
 
     private static boolean matches(Filters filters, Volume volume, Set<String> namesUsedByServices) {

@@ -3,7 +3,11 @@ package org.skep.docker.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -62,5 +66,17 @@ class ReadHandlersTest {
         });
 
         assertThat(sent).isEqualTo(3);
+    }
+
+    @Test
+    void refusesALargeListBeforeItEncodesAnyObject() {
+        List<BytesValue> objects = Collections.nCopies(8, BytesValue.of(ByteString.copyFrom(new byte[LIMIT / 8])));
+        List<BytesValue> encoded = new ArrayList<>();
+
+        assertThatThrownBy(() -> reads.encodeList(objects, encoded::add)).hasMessageContaining("the list is too large");
+        assertThat(encoded).isEmpty();
+        assertThat(reads.encodeList(objects.subList(0, 2), encoded::add))
+                .asString()
+                .isEqualTo("[true,true]\n");
     }
 }
