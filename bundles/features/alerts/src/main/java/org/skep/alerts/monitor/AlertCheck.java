@@ -3,6 +3,7 @@ package org.skep.alerts.monitor;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -15,8 +16,11 @@ import org.skep.api.alert.ConditionSource;
 import org.skep.api.alert.Severity;
 import org.skep.api.check.Finding;
 import org.skep.api.check.SwarmCheck;
+import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
+import org.skep.api.swarm.TaskInfo;
+import org.skep.api.text.FailureText;
 
 /** Reports the conditions that hold now, also before their alerts fire and while the alerts are silenced. */
 @Component
@@ -25,11 +29,14 @@ public final class AlertCheck implements SwarmCheck {
     /** Other checks measure these problems directly, and know their remedies. */
     private static final Set<String> CHECKED_ELSEWHERE = Set.of(
             NodeConditions.NODE_DOWN,
+            "service-stuck",
             "node-unhealthy",
             "disk-nearly-full",
             "no-manager-may-fail",
             "plugin-failed",
             "root-ca-expiring");
+
+    private static final Set<String> EXPLAIN_STUCK_SERVICE = Set.of("update-paused", "crash-loop", "job-failed");
 
     private final Swarm swarm;
 
@@ -51,11 +58,37 @@ public final class AlertCheck implements SwarmCheck {
         Stream<Condition> stored = Alert.all(view).stream()
                 .filter(alert -> alert.clearedAt().isEmpty() && !alert.source().equals(builtIn.name()))
                 .map(Alert::condition);
-        return Stream.concat(builtIn.conditions().stream(), stored)
+        List<Condition> conditions = Stream.concat(builtIn.conditions().stream(), stored)
                 .filter(condition ->
                         condition.severity() != Severity.INFO && !CHECKED_ELSEWHERE.contains(condition.type()))
-                .map(condition -> finding(condition, view))
                 .toList();
+        Set<String> explained = conditions.stream()
+                .filter(condition -> EXPLAIN_STUCK_SERVICE.contains(condition.type()))
+                .map(Condition::subject)
+                .collect(Collectors.toSet());
+        return Stream.concat(
+                        view.services().stream()
+                                .filter(service -> service.phase() == ServiceInfo.Phase.STUCK
+                                        && !explained.contains(service.name()))
+                                .map(service -> stuck(service, view)),
+                        conditions.stream().map(condition -> finding(condition, view)))
+                .toList();
+    }
+
+    /** The scheduler's reason has the remedy. Unlike the error of a task that has started, it quotes no secrets. */
+    private static Finding stuck(ServiceInfo service, SwarmView view) {
+        String explain = "service explain " + service.name();
+        Optional<String> reason = view.tasks(service.id()).stream()
+                .filter(task ->
+                        task.state() == TaskInfo.State.PENDING && task.nodeId().isEmpty() && !task.stopping())
+                .map(TaskInfo::error)
+                .filter(error -> !error.isEmpty())
+                .findFirst();
+        return Finding.error(
+                        "Service " + service.name() + " is stuck: " + FailureText.describe(service.reason(), explain),
+                        "The service has fewer running tasks than it requires.",
+                        reason.map(text -> "A task waits: " + text + ". ").orElse("") + "See \"" + explain + "\".")
+                .errorOnlyIf(!service.definition().job());
     }
 
     private static Finding finding(Condition condition, SwarmView view) {

@@ -1,6 +1,5 @@
 package org.skep.api.text;
 
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -33,9 +32,8 @@ public final class FailureText {
                     "already in use",
                     "connection refused",
                     "timed out",
-                    "is down",
+                    "node [\\w.-]{1,253},? (?:which )?(?:is down|was removed)",
                     "error rate",
-                    "was removed",
                     "the node has not returned from a reboot",
                     "commit [0-9a-f]{1,12} failed"),
             Pattern.CASE_INSENSITIVE);
@@ -51,7 +49,7 @@ public final class FailureText {
         String phrases = KNOWN_PHRASE
                 .matcher(String.valueOf(error))
                 .results()
-                .map(MatchResult::group)
+                .map(phrase -> phrase.group().replace(", which", ""))
                 .distinct()
                 .limit(MAX_PHRASES)
                 .collect(Collectors.joining(", "));

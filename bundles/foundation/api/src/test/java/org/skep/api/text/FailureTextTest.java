@@ -13,4 +13,12 @@ class FailureTextTest {
                 .isEqualTo("non-zero exit (1), unhealthy; see \"service ps\"");
         assertThat(FailureText.describe("exit code 123456", "service ps")).isEqualTo("see \"service ps\"");
     }
+
+    @Test
+    void namesTheSubjectOfANodeThatIsDownOrRemoved() {
+        assertThat(FailureText.describe("the data of volume db is on node host5, which was removed; join it", "x"))
+                .isEqualTo("node host5 was removed; see \"x\"");
+        assertThat(FailureText.describe("no suitable node (the data is on node db.lan, which is down)", "x"))
+                .isEqualTo("no suitable node, node db.lan is down; see \"x\"");
+    }
 }
