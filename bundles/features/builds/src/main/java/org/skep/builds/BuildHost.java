@@ -18,6 +18,11 @@ interface BuildHost {
     /** Throws if the user may not read one of the images of the build. */
     default void checkImages(String service, ImageBuild build, NodeImages engine) {}
 
+    /** Whether the user may read the credentials of the host's proxies. */
+    default boolean sharesProxyCredentials() {
+        return true;
+    }
+
     /** Returns the absolute path of a context directory. Throws if the user may not read the directory. */
     String locateContext(String service, String directory);
 

@@ -173,7 +173,8 @@ final class BuildPlanner {
                 contexts,
                 secrets,
                 secretFiles(),
-                platform(key));
+                platform(key),
+                host.sharesProxyCredentials());
     }
 
     private String additionalContext(String key, String context) {

@@ -68,6 +68,11 @@ record LimitedBuildHost(StackBuildHost host, HostAccessGuard guard, StackScope s
     }
 
     @Override
+    public boolean sharesProxyCredentials() {
+        return false;
+    }
+
+    @Override
     public String locateContext(String service, String directory) {
         return host.locateContext(service, directory);
     }

@@ -15,8 +15,11 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.command.StackScope;
 import org.skep.api.runtime.ImagePusher;
 import org.skep.api.runtime.NodeImages;
 import org.skep.api.runtime.ResolvedImage;
@@ -107,6 +110,16 @@ class StackBuildTest {
                         .getPlatformsList())
                 .extracting(platform -> platform.getArchitecture())
                 .containsExactly("arm64");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyAnUnlimitedUserGetsProxyCredentials(boolean limited) {
+        control.scope = limited ? new StackScope(List.of("shop")) : StackScope.ALL;
+
+        deploy("--build shop");
+
+        assertThat(engine.built).extracting(build -> build.proxyCredentials()).containsExactly(!limited);
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.command.StackScope;
 import org.skep.control.Backups;
 import org.skep.control.Contents;
 import org.skep.control.Events;
@@ -68,6 +69,8 @@ public final class FakeControl extends StubControl {
     public UserChangeResult userResult = UserChangeResult.getDefaultInstance();
     public SkepException userChangeError;
     public boolean hostAccessRefused;
+
+    public StackScope scope = StackScope.ALL;
 
     public final List<Service> services = new ArrayList<>();
     public final FakeStacks stacks = new FakeStacks(leader);
@@ -293,6 +296,11 @@ public final class FakeControl extends StubControl {
             volumes.remove(volume);
             return VolumeRemoval.newBuilder().addAllLeft(volumeLeftovers).build();
         });
+    }
+
+    @Override
+    public StackScope scope() {
+        return scope;
     }
 
     @Override

@@ -56,6 +56,11 @@ public final class FakeImages implements NodeImages {
 
     /** Reads the argument {@code FROM} instead of a Dockerfile. */
     @Override
+    public Optional<Set<String>> namedImages(ImageBuild build) {
+        return Optional.of(baseImages(build));
+    }
+
+    @Override
     public Set<String> baseImages(ImageBuild build) {
         return build.args().containsKey("FROM") ? Set.of(build.args().get("FROM")) : Set.of();
     }

@@ -23,6 +23,7 @@ import java.util.Set;
  * @param secrets the content of the build secrets, by ID
  * @param secretFiles files on this host that must not be in any context, because {@code COPY} would put them in a layer
  * @param platform the platform of the image, such as {@code linux/arm64}
+ * @param proxyCredentials whether the steps get the user names and passwords of the host's proxies
  */
 public record ImageBuild(
         List<String> tags,
@@ -41,7 +42,8 @@ public record ImageBuild(
         Map<String, String> contexts,
         Map<String, byte[]> secrets,
         Set<String> secretFiles,
-        String platform) {
+        String platform,
+        boolean proxyCredentials) {
 
     /** The prefix of an additional context that is an image. */
     public static final String IMAGE_CONTEXT = "docker-image://";
@@ -55,6 +57,45 @@ public record ImageBuild(
         contexts = Map.copyOf(contexts);
         secrets = Map.copyOf(secrets);
         secretFiles = Set.copyOf(secretFiles);
+    }
+
+    /** Creates a build whose steps get the credentials of the host's proxies. */
+    public ImageBuild(
+            List<String> tags,
+            String context,
+            String dockerfile,
+            String inline,
+            String target,
+            Map<String, String> args,
+            Map<String, String> labels,
+            Set<String> cacheFrom,
+            List<String> extraHosts,
+            String network,
+            long shmSize,
+            boolean fresh,
+            boolean pull,
+            Map<String, String> contexts,
+            Map<String, byte[]> secrets,
+            Set<String> secretFiles, String platform) {
+        this(
+                tags,
+                context,
+                dockerfile,
+                inline,
+                target,
+                args,
+                labels,
+                cacheFrom,
+                extraHosts,
+                network,
+                shmSize,
+                fresh,
+                pull,
+                contexts,
+                secrets,
+                secretFiles,
+                platform,
+                true);
     }
 
     /** Creates a build for the platform of the engine. */
@@ -92,7 +133,8 @@ public record ImageBuild(
                 contexts,
                 secrets,
                 secretFiles,
-                "");
+                "",
+                true);
     }
 
     /** Creates a build without additional contexts and secrets. */

@@ -213,7 +213,11 @@ public final class EngineImages implements NodeImages, ImagePusher {
         List<String> builtImages = new ArrayList<>();
         try (progress) {
             if (program.isPresent()) {
-                new Buildx(program.get(), engine.address(), host.proxies()).build(build, logins, output);
+                new Buildx(
+                                program.get(),
+                                engine.address(),
+                                build.proxyCredentials() ? host.proxies() : host.proxiesWithoutCredentials())
+                        .build(build, logins, output);
                 builtImages.add(build.tags().get(0));
             } else {
                 new ClassicBuilder(engine).build(build, logins, progress);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -105,6 +106,18 @@ record HostDockerConfig(JsonNode content) {
     /** Returns the proxies that {@code docker build} gives to {@code RUN} steps; a missing node if none are set. */
     JsonNode proxies() {
         return content.path("proxies");
+    }
+
+    /** Removes everything between the scheme and the last {@code @}, because passwords are often not escaped. */
+    JsonNode proxiesWithoutCredentials() {
+        ObjectNode engines = JsonNodeFactory.instance.objectNode();
+        for (Map.Entry<String, JsonNode> engine : proxies().properties()) {
+            ObjectNode urls = engines.putObject(engine.getKey());
+            for (Map.Entry<String, JsonNode> url : engine.getValue().properties()) {
+                urls.put(url.getKey(), url.getValue().asText().replaceFirst("(?s)^(\\w+://)?.*@", "$1"));
+            }
+        }
+        return engines;
     }
 
     /** Leaves out the logins. */

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ImageBuild;
@@ -52,6 +53,7 @@ class EngineImagesTest {
     private Optional<Path> buildx = Optional.empty();
     private Map<String, String> contexts = Map.of();
     private Map<String, byte[]> secrets = Map.of();
+    private boolean proxyCredentials = true;
     private EngineImages images;
 
     @BeforeEach
@@ -96,7 +98,9 @@ class EngineImagesTest {
                         false,
                         contexts,
                         secrets,
-                        Set.of(context + "/token")),
+                        Set.of(context + "/token"),
+                        "",
+                        proxyCredentials),
                 output::add);
     }
 
@@ -194,13 +198,15 @@ class EngineImagesTest {
                 .isEqualTo(first.map(NodeImages.Present::id));
     }
 
-    @Test
+    @ParameterizedTest
+    @CsvSource({"true, http://ann:p@ss@proxy.test:3128", "false, http://proxy.test:3128"})
     @Requires(BUILDX)
-    void stepsGetTheProxiesOfTheHost(@TempDir Path home) throws Exception {
+    void stepsGetTheProxiesOfTheHost(boolean withCredentials, String expected, @TempDir Path home) throws Exception {
+        proxyCredentials = withCredentials;
         useBuildx();
         Files.writeString(
                 Files.createDirectory(home.resolve(".docker")).resolve("config.json"),
-                "{\"proxies\": {\"default\": {\"httpsProxy\": \"http://proxy.test:3128\"}}}");
+                "{\"proxies\": {\"default\": {\"httpsProxy\": \"http://ann:p@ss@proxy.test:3128\"}}}");
         String realHome = System.setProperty("user.home", home.toString());
         try {
             build("", "FROM busybox\nRUN echo " + UUID.randomUUID() + " uses $HTTPS_PROXY");
@@ -208,7 +214,7 @@ class EngineImagesTest {
             System.setProperty("user.home", realHome);
         }
 
-        assertThat(output).anyMatch(line -> line.endsWith("uses http://proxy.test:3128"));
+        assertThat(output).anyMatch(line -> line.endsWith("uses " + expected));
     }
 
     @Test
