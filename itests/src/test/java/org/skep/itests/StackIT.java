@@ -191,6 +191,19 @@ class StackIT {
         assertThat(Files.readAllLines(runs)).containsExactly("first");
     }
 
+    @Test
+    void rolledBackReleasePrintsTheOutputOfTheFailedStep() throws IOException {
+        String file = project.resolve("compose.yaml").toString();
+        writeMigration("true");
+        deploy();
+
+        writeMigration("echo no such column; exit 3");
+        var failed = node.skep("stack", "deploy", "--rollback-on-failure", "-c", file, "shop")
+                .expect(1);
+
+        assertThat(failed.err()).contains("stack shop was rolled back").containsOnlyOnce("| no such column");
+    }
+
     private void writeSchemaChange(String migration, String jobScript) throws IOException {
         writeFile("compose.yaml", """
                 services:

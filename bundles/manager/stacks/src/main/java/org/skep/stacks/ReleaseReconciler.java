@@ -106,7 +106,7 @@ public final class ReleaseReconciler implements Reconciler {
                         && !ReleaseHistory.isOverwritten(newest, view))
                 .flatMap(newest -> view.revisions().get(newest.getId()));
         if (recovered.isPresent()) {
-            store.update(tx -> end(tx, recovered.get(), StackRelease.Result.SUCCEEDED, ""));
+            store.update(tx -> end(tx, recovered.get(), new ReleaseTracker.Verdict(StackRelease.Result.SUCCEEDED, "", List.of())));
         }
     }
 
@@ -156,7 +156,10 @@ public final class ReleaseReconciler implements Reconciler {
                                 Revisions.SWARM,
                                 /* dryRun= */ false,
                                 tx -> {
-                                    if (!end(tx, revision, StackRelease.Result.ROLLED_BACK, verdict.reason())) {
+                                    if (!end(
+                                            tx,
+                                            revision,
+                                            verdict.with(StackRelease.Result.ROLLED_BACK, verdict.reason()))) {
                                         throw ControlErrors.outOfSequence("stack", stack);
                                     }
                                 }));
@@ -178,15 +181,15 @@ public final class ReleaseReconciler implements Reconciler {
                 reason += "; the rollback failed: " + e.getMessage();
             }
         }
-        String recorded = reason;
-        store.update(tx -> end(tx, revision, verdict.result(), recorded));
+        ReleaseTracker.Verdict recorded = verdict.with(verdict.result(), reason);
+        store.update(tx -> end(tx, revision, recorded));
     }
 
     /** Returns false if a deploy has ended the release meanwhile. */
-    private boolean end(Transaction tx, Revision revision, StackRelease.Result result, String reason) {
+    private boolean end(Transaction tx, Revision revision, ReleaseTracker.Verdict verdict) {
         boolean unchanged = tx.revisions().get(revision.getId()).equals(Optional.of(revision));
         if (unchanged) {
-            ReleaseWriter.end(tx, revision, result, reason, timers.now());
+            ReleaseWriter.end(tx, revision, verdict, timers.now());
         }
         return unchanged;
     }

@@ -8,15 +8,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.control.server.service.ServiceSpecUpdater;
 import org.skep.control.status.DeploymentStatus;
 import org.skep.control.status.DeploymentTracker;
 import org.skep.control.status.Goal;
 import org.skep.control.status.ServiceState;
+import org.skep.control.status.ServiceStatus;
 import org.skep.control.status.SlotStatus;
 import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.revision.ReleaseRecord;
 import org.skep.protocol.revision.Revision;
@@ -39,7 +42,12 @@ final class ReleaseTracker {
     }
 
     /** @param reason why the release failed */
-    record Verdict(StackRelease.Result result, String reason) {}
+    record Verdict(StackRelease.Result result, String reason, List<String> failedTaskIds) {
+
+        Verdict with(StackRelease.Result newResult, String newReason) {
+            return new Verdict(newResult, newReason, failedTaskIds);
+        }
+    }
 
     /** Returns empty while the release is in progress. */
     Optional<Verdict> evaluate(Revision revision, View view, Instant now) {
@@ -52,7 +60,7 @@ final class ReleaseTracker {
             // These failures are final, so the release does not wait for the other services.
             if (service.paused() || service.rolledBack()) {
                 String message = service.paused() ? service.reason() : service.rollbackReason();
-                return failed(service.name() + ": " + message);
+                return failed(service.name() + ": " + message, service.lastFailure().stream());
             }
         }
         observed.stream()
@@ -70,12 +78,15 @@ final class ReleaseTracker {
                 .flatMap(name -> view.services().named(name).stream())
                 .forEach(dependency -> tracker.observe(Goal.DEPENDENCY, stateOf(dependency, view, now), now));
         DeploymentStatus status = tracker.status(now);
-        String causes = status.causes().stream()
+        List<ServiceStatus> causes = status.causes().stream()
                 .filter(cause -> members.contains(cause.name()) && !isStoppedOnPurpose(cause.serviceState(), view))
-                .map(cause -> cause.name() + ": " + cause.reason())
-                .collect(Collectors.joining("; "));
+                .toList();
         if (!causes.isEmpty()) {
-            return failed(causes);
+            return failed(
+                    causes.stream()
+                            .map(cause -> cause.name() + ": " + cause.reason())
+                            .collect(Collectors.joining("; ")),
+                    causes.stream().flatMap(cause -> cause.failedTask().stream()));
         }
         // A task can fail an update until the update has ended.
         return status.succeeded() && services.stream().noneMatch(ServiceState::updating)
@@ -83,7 +94,8 @@ final class ReleaseTracker {
                         ReleaseHistory.isOverwritten(revision, view)
                                 ? StackRelease.Result.SUPERSEDED
                                 : StackRelease.Result.SUCCEEDED,
-                        ""))
+                        "",
+                        List.of()))
                 : Optional.empty();
     }
 
@@ -123,7 +135,8 @@ final class ReleaseTracker {
         return ServiceState.of(service, view.tasks().allOfService(service.getId()), view.nodes()::get, now);
     }
 
-    private static Optional<Verdict> failed(String reason) {
-        return Optional.of(new Verdict(StackRelease.Result.FAILED, reason));
+    private static Optional<Verdict> failed(String reason, Stream<Task> tasks) {
+        return Optional.of(new Verdict(
+                StackRelease.Result.FAILED, reason, tasks.map(Task::getId).toList()));
     }
 }

@@ -26,6 +26,7 @@ import org.skep.protocol.revision.StackRelease.Result;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.stacks.ReleaseTracker.Verdict;
 import org.skep.stacks.ReleaseUndo.LaterUpdates;
 import org.skep.stacks.StackObjects.Key;
 import org.skep.store.JobVersions;
@@ -177,9 +178,13 @@ final class ReleaseWriter {
                                 || servingRevision == 0
                         ? Result.SUPERSEDED
                         : Result.SUCCEEDED;
-                end(tx, replaced, onTrial ? Result.ABORTED : result, "", now);
+                end(tx, replaced, new Verdict(onTrial ? Result.ABORTED : result, "", List.of()), now);
             } else if (lastResult() == Result.FAILED && hadCanaries) {
-                end(tx, replaced, Result.ABORTED, replaced.getRelease().getReason(), now);
+                end(
+                        tx,
+                        replaced,
+                        new Verdict(Result.ABORTED, replaced.getRelease().getReason(), List.of()),
+                        now);
             }
             tx.update(stored(tx, replaced).clearRecord().build());
         });
@@ -254,13 +259,14 @@ final class ReleaseWriter {
         return ReleaseUndo.compare(serving, after, replaced);
     }
 
-    static void end(Transaction tx, Revision revision, Result result, String reason, Instant now) {
+    static void end(Transaction tx, Revision revision, Verdict verdict, Instant now) {
         Revision.Builder ended = stored(tx, revision);
         ended.getReleaseBuilder()
-                .setResult(result)
+                .setResult(verdict.result())
                 .setFinishedAt(Times.timestamp(now))
-                .setReason(reason);
-        if (result != Result.FAILED) {
+                .setReason(verdict.reason())
+                .addAllFailedTaskIds(verdict.failedTaskIds());
+        if (verdict.result() != Result.FAILED) {
             ended.getReleaseBuilder().clearChangedServices();
         }
         tx.update(ended.build());

@@ -3,6 +3,7 @@ package org.skep.shell.commands.progress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
@@ -37,8 +38,11 @@ public record FailureReport(Control control, Session session) {
                 UnavailableNodes.describe(control.nodes().list())
                         .ifPresent(nodesMessage -> lines.add("  " + nodesMessage));
             }
-            if (cause.failedTask().isPresent()) {
-                lines.addAll(lastLogLines(cause.failedTask().get()));
+            // A rejected task never started, so it has no log.
+            Optional<Task> started =
+                    cause.failedTask().filter(task -> task.getStatus().getState() != TaskState.REJECTED);
+            if (started.isPresent()) {
+                lines.addAll(lastLogLines(started.get().getId()));
             }
         }
         status.waiting()
@@ -75,16 +79,13 @@ public record FailureReport(Control control, Session session) {
                 .collect(Collectors.joining("; "));
     }
 
-    private List<String> lastLogLines(Task task) throws InterruptedException {
+    /** Returns the end of the task's log, with a heading. */
+    public List<String> lastLogLines(String taskId) throws InterruptedException {
         List<String> lines = new ArrayList<>();
-        // A rejected task never started, so it has no log.
-        if (task.getStatus().getState() == TaskState.REJECTED) {
-            return lines;
-        }
         try {
             control.logs()
                     .read(
-                            task.getId(),
+                            taskId,
                             new Logs.Query(false, MAX_LOG_LINES, Instant.MIN),
                             message -> lines.add(
                                     "  | " + truncate(message.getData().toStringUtf8())),
@@ -93,7 +94,7 @@ public record FailureReport(Control control, Session session) {
             lines.add("  (the log is not available: " + e.getMessage() + ")");
         }
         if (!lines.isEmpty()) {
-            lines.add(0, "  Last log lines of task " + TableText.shortId(task.getId(), false) + ":");
+            lines.add(0, "  Last log lines of task " + TableText.shortId(taskId, false) + ":");
         }
         return lines;
     }

@@ -4,6 +4,7 @@ import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.command.StillRunning;
@@ -14,6 +15,7 @@ import org.skep.control.status.Goal;
 import org.skep.control.status.ServiceState;
 import org.skep.control.status.ServiceStatus;
 import org.skep.protocol.ProgramHistory;
+import org.skep.protocol.Task;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 
@@ -48,10 +50,18 @@ public record StackConvergence(
      * @throws StillRunning if the user interrupts the wait
      */
     public void await(String stack, Map<String, Goal> goals, boolean quiet) throws InterruptedException {
+        await(stack, goals, quiet, taskId -> {});
+    }
+
+    /** @param onLogPrinted receives the ID of each failed task whose log was printed */
+    public void await(String stack, Map<String, Goal> goals, boolean quiet, Consumer<String> onLogPrinted)
+            throws InterruptedException {
         try {
             DeploymentStatus status = follow(goals, quiet);
             if (!status.succeeded()) {
                 new FailureReport(control, session).print(status);
+                status.causes()
+                        .forEach(cause -> cause.failedTask().map(Task::getId).ifPresent(onLogPrinted));
                 throw notConverged(stack, status);
             }
             for (ServiceStatus service : status.services()) {

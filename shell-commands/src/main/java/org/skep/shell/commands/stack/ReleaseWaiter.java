@@ -3,8 +3,10 @@ package org.skep.shell.commands.stack;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
@@ -14,6 +16,7 @@ import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.control.StackRevision;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.stack.StackChange;
+import org.skep.shell.commands.progress.FailureReport;
 import org.skep.shell.commands.progress.StackConvergence;
 import org.skep.shell.commands.progress.WaitLoop;
 
@@ -41,8 +44,10 @@ record ReleaseWaiter(Control control, InstantSource clock, Session session, Stri
                 .findFirst()
                 .orElse(0);
         Optional<SkepException> failure = Optional.empty();
+        Set<String> printedTaskIds = new HashSet<>();
         try {
-            new StackConvergence(control, clock, session).await(stack, StackConvergence.goals(changes), quiet);
+            new StackConvergence(control, clock, session)
+                    .await(stack, StackConvergence.goals(changes), quiet, printedTaskIds::add);
         } catch (SkepException e) {
             // A rollback removes the services that the release has added.
             if (!e.code().equals("NOT_CONVERGED") && !e.code().equals(ErrorCodes.NOT_FOUND)) {
@@ -58,7 +63,7 @@ record ReleaseWaiter(Control control, InstantSource clock, Session session, Stri
                         ? hasCanariesToPromote()
                         : clock.instant().isAfter(deadline));
         switch (release.getResult()) {
-            case ROLLED_BACK -> throw rolledBack(number, release);
+            case ROLLED_BACK -> throw rolledBack(number, release, printedTaskIds);
             case FAILED -> throw failure.orElseGet(() -> notConverged(release.getReason()));
             case ABORTED, SUPERSEDED -> throw notConverged("another deploy or a rollback replaced revision " + number);
             default -> {
@@ -118,7 +123,14 @@ record ReleaseWaiter(Control control, InstantSource clock, Session session, Stri
     }
 
     /** Waits for the rollback, which is the next revision. */
-    private SkepException rolledBack(long number, StackRelease failed) throws InterruptedException {
+    private SkepException rolledBack(long number, StackRelease failed, Set<String> printedTaskIds)
+            throws InterruptedException {
+        // The leader may have begun the rollback before this command has seen the failure.
+        for (String taskId : failed.getFailedTaskIdsList()) {
+            if (!printedTaskIds.contains(taskId)) {
+                new FailureReport(control, session).lastLogLines(taskId).forEach(session.err()::println);
+            }
+        }
         session.err().println("Rolling back stack " + stack);
         StackRelease rollback = awaitResult(number + 1, () -> false);
         String result = rollback.getResult() == StackRelease.Result.FAILED

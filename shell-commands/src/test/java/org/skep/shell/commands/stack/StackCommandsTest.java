@@ -3,6 +3,7 @@ package org.skep.shell.commands.stack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.ResolvedImage;
 import org.skep.control.Stacks;
+import org.skep.protocol.LogMessage;
 import org.skep.protocol.RestartPolicy.RestartCondition;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -362,11 +364,17 @@ class StackCommandsTest {
                 .setNumber(2)
                 .setRelease(StackRelease.newBuilder()
                         .setResult(StackRelease.Result.ROLLED_BACK)
-                        .setReason("web: errors"))
+                        .setReason("web: errors")
+                        .addFailedTaskIds("step1"))
+                .build());
+        control.logs.add(LogMessage.newBuilder()
+                .setData(ByteString.copyFromUtf8("no such column"))
                 .build());
 
         assertThatThrownBy(() -> printed(deploy(), "--resolve-image", "never", "shop"))
                 .hasMessage("stack shop was rolled back: web: errors");
+        assertThat(control.logSource).isEqualTo("step1");
+        assertThat(session.stderr()).contains("| no such column");
         assertThat(control.stacks.deployed.getRollbackOnFailure()).isTrue();
 
         printed(deploy(), "-d", "--rollback-on-failure=false", "--resolve-image", "never", "shop");
