@@ -50,6 +50,7 @@ import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.DataRowList;
 import org.skep.protocol.control.Explanation;
 import org.skep.protocol.control.ExplanationList;
+import org.skep.protocol.control.InterruptionPlan;
 import org.skep.protocol.control.ListDataRowsRequest;
 import org.skep.protocol.control.NetworkPathList;
 import org.skep.protocol.control.RemoveVolumeRequest;
@@ -69,6 +70,8 @@ public final class FakeControl extends StubControl {
     public UserChangeResult userResult = UserChangeResult.getDefaultInstance();
     public SkepException userChangeError;
     public boolean hostAccessRefused;
+
+    public final List<String> movePlan = new ArrayList<>();
 
     public StackScope scope = StackScope.ALL;
 
@@ -276,6 +279,9 @@ public final class FakeControl extends StubControl {
                         .filter(volume -> !request.getOnlyUnused() || !mountedVolumes.contains(Names.of(volume)))
                         .toList())
                 .build());
+        leader.on(
+                ControlGrpc.getPlanVolumeMoveMethod(),
+                request -> InterruptionPlan.newBuilder().addAllLines(movePlan).build());
         // The stored volume is the result of the move.
         leader.on(ControlGrpc.getMoveVolumeMethod(), request -> VolumeList.newBuilder()
                 .addVolumes(volumes().get(request.getReference()).toBuilder()

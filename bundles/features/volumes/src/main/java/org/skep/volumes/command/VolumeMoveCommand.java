@@ -16,6 +16,7 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
+import org.skep.protocol.control.InterruptionPlan;
 import org.skep.protocol.control.MoveVolumeRequest;
 import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.completion.VolumeNames;
@@ -69,9 +70,12 @@ public final class VolumeMoveCommand implements ShellCommand {
                 .setReference(reference)
                 .setNode(node)
                 .build();
+        InterruptionPlan plan = control.leader().call(leader -> leader.planVolumeMove(request));
         if (dryRun) {
-            return NodeDrain.describe(control.leader().call(leader -> leader.planVolumeMove(request)));
+            return NodeDrain.describe(plan);
         }
+        // The plan also names the data that does not move.
+        plan.getLinesList().forEach(session.err()::println);
         List<Volume> group =
                 control.leader().call(leader -> leader.moveVolume(request)).getVolumesList();
         if (group.isEmpty()) {

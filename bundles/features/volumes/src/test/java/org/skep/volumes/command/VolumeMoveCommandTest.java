@@ -1,5 +1,6 @@
 package org.skep.volumes.command;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
@@ -47,5 +48,15 @@ class VolumeMoveCommandTest {
 
         assertThatThrownBy(() -> CommandRunner.run(new VolumeMoveCommand(control), session, "data", "--to", "beta"))
                 .hasMessage("cannot move volume data to beta: node beta: rsync is not installed");
+    }
+
+    @Test
+    void namesTheDataThatDoesNotMove() {
+        givenData(volume -> volume);
+        control.movePlan.add("db leaves the data of the anonymous volume at /cache on the node");
+
+        CommandRunner.run(new VolumeMoveCommand(control), session, "-d", "data", "--to", "beta");
+
+        assertThat(session.stderr()).contains("the anonymous volume at /cache");
     }
 }

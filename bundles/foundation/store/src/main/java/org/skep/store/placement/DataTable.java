@@ -304,7 +304,8 @@ public final class DataTable {
         if (row.getUpdate() != Result.WAITS && (isRenewed || startsFirst(task) || leavesInUpdate(task, result))) {
             row.setUpdate(Result.STARTS_EMPTY);
         }
-        return row.setRemedy("to keep the data, mount a named volume at " + target + ", and copy the existing files to that volume")
+        return row.setRemedy("to keep the data, mount a named volume at " + target
+                        + ", and copy the existing files to that volume")
                 .build();
     }
 
