@@ -106,7 +106,8 @@ public final class ReleaseReconciler implements Reconciler {
                         && !ReleaseHistory.isOverwritten(newest, view))
                 .flatMap(newest -> view.revisions().get(newest.getId()));
         if (recovered.isPresent()) {
-            store.update(tx -> end(tx, recovered.get(), new ReleaseTracker.Verdict(StackRelease.Result.SUCCEEDED, "", List.of())));
+            store.update(tx ->
+                    end(tx, recovered.get(), new ReleaseTracker.Verdict(StackRelease.Result.SUCCEEDED, "", List.of())));
         }
     }
 

@@ -1,13 +1,13 @@
 package org.skep.simulation;
 
-import org.skep.store.volume.SourceRecords;
-import org.skep.simulation.host.Host;
-import org.skep.protocol.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Task;
+import org.skep.simulation.host.Host;
+import org.skep.store.volume.SourceRecords;
 import org.skep.store.volume.VolumeUse;
 
 /** Tests the facts from which a node decides whether an image's volume is part of a source. */
@@ -73,7 +73,10 @@ class ImageVolumeRecordsTest extends StackFixture {
         String id = task("web").getId();
         world.manager.store.write(tx -> {
             Task.Builder web = tx.tasks().get(id).orElseThrow().toBuilder();
-            web.getStatusBuilder().addAnonymousVolumesBuilder().setTarget("/files/data").setRenewed(true);
+            web.getStatusBuilder()
+                    .addAnonymousVolumesBuilder()
+                    .setTarget("/files/data")
+                    .setRenewed(true);
             tx.update(web.build());
         });
         reportStored("db", "/files/data");

@@ -76,7 +76,8 @@ public record ImageBuild(
             boolean pull,
             Map<String, String> contexts,
             Map<String, byte[]> secrets,
-            Set<String> secretFiles, String platform) {
+            Set<String> secretFiles,
+            String platform) {
         this(
                 tags,
                 context,

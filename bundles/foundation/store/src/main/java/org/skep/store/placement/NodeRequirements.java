@@ -1,6 +1,5 @@
 package org.skep.store.placement;
 
-import org.skep.store.volume.ImageVolumeRecords;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -18,6 +17,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.placement.Constraint;
 import org.skep.protocol.placement.StockEngine;
 import org.skep.store.View;
+import org.skep.store.volume.ImageVolumeRecords;
 
 /**
  * The requirements of a task that do not depend on a node's load. Many services have equal requirements and can share a

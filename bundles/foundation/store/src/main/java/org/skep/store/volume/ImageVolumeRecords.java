@@ -1,16 +1,16 @@
 package org.skep.store.volume;
 
-import org.skep.protocol.Volume;
-import org.skep.protocol.Times;
-import org.skep.protocol.PreStartSteps;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.skep.protocol.HostPaths;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.Times;
+import org.skep.protocol.Volume;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 
@@ -32,7 +32,9 @@ public final class ImageVolumeRecords {
                                             .map(path -> path.substring(prefix.length())))
                     .map(directory -> target(source) + "/" + directory)
                     .toList();
-            result.addAllNestedVolumes(nested.stream().filter(target -> !isAnonymous(target, task, view)).toList());
+            result.addAllNestedVolumes(nested.stream()
+                    .filter(target -> !isAnonymous(target, task, view))
+                    .toList());
             if (source.mount().getReadonly() && (!nested.isEmpty() || hasWriter(source, view))) {
                 result.addWrittenTargets(target(source));
             }
@@ -69,7 +71,10 @@ public final class ImageVolumeRecords {
                             .filter(source -> target.startsWith(target(source) + "/"))
                             .max(Comparator.comparing(source -> target(source).length()))
                             .filter(source -> !source.mount().getReadonly())
-                            .ifPresent(source -> add(tx, source.volume(), target.substring(target(source).length() + 1)));
+                            .ifPresent(source -> add(
+                                    tx,
+                                    source.volume(),
+                                    target.substring(target(source).length() + 1)));
         }
         TaskState state = task.getStatus().getState();
         for (Mount mount : task.getSpec().getContainer().getMountsList()) {
@@ -87,7 +92,8 @@ public final class ImageVolumeRecords {
 
     private static void add(Transaction tx, Volume volume, String directory) {
         if (!volume.getNestedVolumesList().contains(directory)) {
-            SourceRecords.store(tx, volume.toBuilder().addNestedVolumes(directory).build());
+            SourceRecords.store(
+                    tx, volume.toBuilder().addNestedVolumes(directory).build());
         }
     }
 

@@ -32,7 +32,8 @@ public record SourceRecords(Transaction tx) {
                     isMember(task, source) && !(source.kind() == MountKind.ON_NODE && leavesRecord(source, node));
             Volume changed = binds ? bind(task, source, location, false) : volume;
             if (missingPaths.contains(source.name())
-                    && VolumeLocations.records(volume).stream().allMatch(record -> record.getNodeId().equals(node.getId()))) {
+                    && VolumeLocations.records(volume).stream()
+                            .allMatch(record -> record.getNodeId().equals(node.getId()))) {
                 changed = changed.toBuilder().clearNestedVolumes().build();
             }
             return isCurrent
