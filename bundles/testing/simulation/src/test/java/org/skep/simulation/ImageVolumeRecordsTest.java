@@ -6,6 +6,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Task;
+import org.skep.protocol.volume.DataRow;
 import org.skep.simulation.host.Host;
 import org.skep.store.volume.SourceRecords;
 import org.skep.store.volume.VolumeUse;
@@ -68,24 +69,42 @@ class ImageVolumeRecordsTest extends StackFixture {
     }
 
     @Test
-    void anotherServiceDoesNotReplaceAnAnonymousVolume() {
-        start(db("db", WRITER) + db("web", WRITER));
-        String id = task("web").getId();
-        world.manager.store.write(tx -> {
-            Task.Builder web = tx.tasks().get(id).orElseThrow().toBuilder();
-            web.getStatusBuilder()
-                    .addAnonymousVolumesBuilder()
-                    .setTarget("/files/data")
-                    .setRenewed(true);
-            tx.update(web.build());
-        });
+    void anonymousVolumeOfAnotherTaskDoesNotCoverAStoredDirectory() {
+        start(db("db", WRITER));
         reportStored("db", "/files/data");
+        reportAnonymous(task("db"), "/files/data");
 
         run("service update --force app_db");
-        run("service update --force --update-order start-first app_web");
+        world.time.advance(20);
 
         assertThat(task("db").getNestedVolumesList()).containsExactly("/files/data");
-        assertThat(task("web").getNestedVolumesList()).isEmpty();
+    }
+
+    @Test
+    void tableHasTheAnonymousVolumeOfAnOlderReplica() {
+        start(db("db", "command: serve"));
+        reportAnonymous(task("db"), "/files/data");
+
+        run("service scale app_db=2");
+
+        assertThat(row("db").getType()).isEqualTo(DataRow.Type.ANONYMOUS);
+    }
+
+    @Test
+    void dataDoesNotLeaveAnOlderNode() {
+        restartAtLevel(first, FeatureLevel.KNOWN - 1);
+        start(db("db", WRITER));
+
+        assertThat(row("db").getDrain()).isEqualTo(DataRow.Result.BLOCKS);
+        assertThat(row("db").getRemedy()).contains("node host1 runs an older version");
+        assertFails("volume move app_data --to host2", "node host1 runs an older version");
+        world.run("node update --availability drain host1");
+        world.time.advance(60);
+        assertThat(hostsOf("db")).containsExactly("host1");
+
+        restartAtLevel(first, FeatureLevel.KNOWN);
+        world.time.advance(120);
+        assertThat(hostsOf("db")).hasSize(1).doesNotContain("host1");
     }
 
     @Test
@@ -108,6 +127,7 @@ class ImageVolumeRecordsTest extends StackFixture {
         start(db("db", WRITER));
         reportStored("db", "/files/data");
 
+        assertThat(row("db").getDrain()).isEqualTo(DataRow.Result.BLOCKS);
         world.run("node update --availability drain host1");
         world.time.advance(60);
         assertThat(hostsOf("db")).containsExactly("host1");
@@ -129,6 +149,15 @@ class ImageVolumeRecordsTest extends StackFixture {
         Task.Builder task = task(service).toBuilder();
         task.getStatusBuilder().addNestedVolumes(target);
         world.manager.store.write(tx -> new SourceRecords(tx).start(task.build()));
+    }
+
+    private void reportAnonymous(Task task, String target) {
+        Task.Builder changed = task.toBuilder();
+        changed.getStatusBuilder()
+                .addAnonymousVolumesBuilder()
+                .setTarget(target)
+                .setRenewed(true);
+        world.manager.store.write(tx -> tx.update(changed.build()));
     }
 
     private void apply(String services) {

@@ -26,6 +26,7 @@ import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
 import org.skep.store.View;
 import org.skep.store.placement.DrainPlan;
+import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeLease;
 import org.skep.store.volume.VolumeUse;
 
@@ -90,12 +91,16 @@ public final class VolumeMoveOperations implements ControlMethods {
         if (source.getNodeId().equals(destination.getId())) {
             return List.of();
         }
-        VolumeMoveValidator.requireReady(view.nodes()
+        Node sourceNode = view.nodes()
                 .get(source.getNodeId())
                 .orElseThrow(() -> VolumeMoveValidator.refused(
                         "the data of volume " + name + " is on node " + VolumeLocations.nodeName(source)
                                 + ", which was removed",
-                        new RecoveryAdvice(volume).all())));
+                        new RecoveryAdvice(volume).all()));
+        VolumeMoveValidator.requireReady(sourceNode);
+        DrainRules.findVersionObstacle(sourceNode).ifPresent(obstacle -> {
+            throw VolumeMoveValidator.refused(obstacle, "");
+        });
 
         VolumeMove move = VolumeMove.newBuilder()
                 .setId(Ids.random())

@@ -26,8 +26,10 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.advice.RecoveryAdvice;
+import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.placement.PublishedPorts;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.DataRow;
 import org.skep.protocol.volume.DataRow.Result;
@@ -38,6 +40,7 @@ import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.volume.DataNode;
 import org.skep.store.volume.DrainRules;
+import org.skep.store.volume.ImageVolumeRecords;
 import org.skep.store.volume.MountKind;
 import org.skep.store.volume.NestedPaths;
 import org.skep.store.volume.Source;
@@ -158,12 +161,16 @@ public final class DataTable {
     /** Returns by target whether an update renews the volume. Only a node can report that, because it depends on the image. */
     private Map<String, Boolean> anonymousVolumes(Task task) {
         Map<String, Boolean> renewed = new TreeMap<>();
-        stored.tasks().ofService(task.getServiceId()).stream()
+        List<Task> started = stored.tasks().ofService(task.getServiceId()).stream()
                 .filter(other -> other.getStatus().hasRunningSince())
-                .max(Comparator.comparing(other -> Times.instant(other.getMeta().getCreatedAt())))
-                .ifPresent(newest -> newest.getStatus().getAnonymousVolumesList().stream()
-                        .filter(volume -> !volume.getUnused())
-                        .forEach(volume -> renewed.put(HostPaths.normalize(volume.getTarget()), volume.getRenewed())));
+                .sorted(Comparator.comparing(
+                        other -> Times.instant(other.getMeta().getCreatedAt())))
+                .toList();
+        started.stream()
+                .filter(other -> VolumeUse.isActive(other) || other.equals(started.get(started.size() - 1)))
+                .flatMap(other -> other.getStatus().getAnonymousVolumesList().stream())
+                .filter(volume -> !volume.getUnused())
+                .forEach(volume -> renewed.put(HostPaths.normalize(volume.getTarget()), volume.getRenewed()));
         task.getSpec().getContainer().getMountsList().stream()
                 .filter(mount -> mount.getType() != Mount.Type.VOLUME || VolumeUse.isNamed(mount))
                 .forEach(mount -> renewed.remove(HostPaths.normalize(mount.getTarget())));
@@ -188,6 +195,7 @@ public final class DataTable {
                         : task.getNodeId();
         List<Node> others = permitted.stream()
                 .filter(node -> !node.getId().equals(nodeId) && PlacementNode.isAvailable(node))
+                .filter(node -> NodeRules.knowsImageVolumes(node) || !ImageVolumeRecords.hasStoredVolumes(task, draft))
                 .toList();
         boolean hasDestination = usable(members, others).findAny().isPresent();
         Optional<String> waitReason = findWaitReason(task, data);
@@ -292,6 +300,10 @@ public final class DataTable {
                 .map(text -> "the path" + text + " is on one node; ")
                 .orElse("");
         return row.setRemedy(result.waitReason()
+                        .or(() -> liveNodes(task)
+                                .filter(node -> !StockEngine.runsOn(node))
+                                .flatMap(node -> DrainRules.findVersionObstacle(node).stream())
+                                .findFirst())
                         .orElseGet(() -> note + DataRemedies.of(row, source, sources.isGlobal(task))))
                 .build();
     }

@@ -194,8 +194,7 @@ public enum NodeFilter {
     NESTED_VOLUMES(Dependency.NODE) {
         @Override
         boolean accepts(PlacementNode info, TaskRequirements requirements) {
-            return !requirements.nodeRequirements().nestedVolumes()
-                    || info.node().getDescription().getFeatureLevel() >= FeatureLevel.NESTED_VOLUMES;
+            return !requirements.nodeRequirements().nestedVolumes() || NodeRules.knowsImageVolumes(info.node());
         }
 
         @Override

@@ -16,6 +16,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.advice.RecoveryAdvice;
+import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
@@ -54,7 +55,19 @@ public record DrainRules(View view) {
         }
         return group.stream()
                 .flatMap(volume -> findMoveObstacle(volume, nodeId).stream())
-                .min(Comparator.naturalOrder());
+                .min(Comparator.naturalOrder())
+                .or(() -> view.nodes()
+                        .get(nodeId)
+                        .filter(any -> !group.isEmpty())
+                        .flatMap(DrainRules::findVersionObstacle));
+    }
+
+    /** Returns why the data of the node's tasks may not be in their volumes. */
+    public static Optional<String> findVersionObstacle(Node node) {
+        return NodeRules.knowsImageVolumes(node)
+                ? Optional.empty()
+                : Optional.of("node " + Names.of(node) + " runs an older version, which deletes the data in an image's"
+                        + " VOLUME with the task, and does not report that data; upgrade the node first");
     }
 
     private Optional<String> findMoveObstacle(Volume volume, String nodeId) {

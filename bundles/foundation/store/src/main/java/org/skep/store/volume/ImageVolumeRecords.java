@@ -6,10 +6,8 @@ import java.util.stream.Stream;
 import org.skep.protocol.HostPaths;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
-import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.store.Transaction;
 import org.skep.store.View;
@@ -32,9 +30,7 @@ public final class ImageVolumeRecords {
                                             .map(path -> path.substring(prefix.length())))
                     .map(directory -> target(source) + "/" + directory)
                     .toList();
-            result.addAllNestedVolumes(nested.stream()
-                    .filter(target -> !isAnonymous(target, task, view))
-                    .toList());
+            result.addAllNestedVolumes(nested);
             if (source.mount().getReadonly() && (!nested.isEmpty() || hasWriter(source, view))) {
                 result.addWrittenTargets(target(source));
             }
@@ -47,16 +43,6 @@ public final class ImageVolumeRecords {
         return task.getSpec().getContainer().getMountsList().stream()
                 .flatMap(mount -> new VolumeUse(view).record(task, mount).stream())
                 .anyMatch(volume -> volume.getNestedVolumesCount() > 0);
-    }
-
-    /** The service's last task decides, so that the image of another service does not change this service's mounts. */
-    private static boolean isAnonymous(String target, Task task, View view) {
-        return view.tasks().ofService(task.getServiceId()).stream()
-                .filter(other -> VolumeUse.hasStarted(other) && !PreStartSteps.isStep(other))
-                .max(Comparator.comparing(other -> Times.instant(other.getMeta().getCreatedAt())))
-                .stream()
-                .flatMap(last -> last.getStatus().getAnonymousVolumesList().stream())
-                .anyMatch(volume -> volume.getTarget().equals(target) && !volume.getUnused());
     }
 
     private static boolean hasWriter(Source source, View view) {
