@@ -72,7 +72,7 @@ class ImageVolumeRecordsTest extends StackFixture {
     void anonymousVolumeOfAnotherTaskDoesNotCoverAStoredDirectory() {
         start(db("db", WRITER));
         reportStored("db", "/files/data");
-        reportAnonymous(task("db"), "/files/data");
+        reportAnonymous(task("db"), "/files/data", /* renewed= */ true);
 
         run("service update --force app_db");
         world.time.advance(20);
@@ -83,11 +83,27 @@ class ImageVolumeRecordsTest extends StackFixture {
     @Test
     void tableHasTheAnonymousVolumeOfAnOlderReplica() {
         start(db("db", "command: serve"));
-        reportAnonymous(task("db"), "/files/data");
+        reportAnonymous(task("db"), "/files/data", /* renewed= */ true);
 
         run("service scale app_db=2");
 
         assertThat(row("db").getType()).isEqualTo(DataRow.Type.ANONYMOUS);
+    }
+
+    @Test
+    void volumeDoesNotMoveWithoutTheAnonymousVolumeBelowItsMount() {
+        start(db("db", WRITER));
+        reportAnonymous(task("db"), "/files/data", /* renewed= */ false);
+
+        assertFails("volume move app_data --to host2", "anonymous volume at /files/data");
+        assertThat(run("node drain --dry-run host1")).contains("can block the drain");
+        world.run("node update --availability drain host1");
+        world.time.advance(60);
+        assertThat(hostsOf("db")).containsExactly("host1");
+
+        run("node drain --force host1");
+        world.time.advance(120);
+        assertThat(hostsOf("db")).hasSize(1).doesNotContain("host1");
     }
 
     @Test
@@ -151,12 +167,12 @@ class ImageVolumeRecordsTest extends StackFixture {
         world.manager.store.write(tx -> new SourceRecords(tx).start(task.build()));
     }
 
-    private void reportAnonymous(Task task, String target) {
+    private void reportAnonymous(Task task, String target, boolean renewed) {
         Task.Builder changed = task.toBuilder();
         changed.getStatusBuilder()
                 .addAnonymousVolumesBuilder()
                 .setTarget(target)
-                .setRenewed(true);
+                .setRenewed(renewed);
         world.manager.store.write(tx -> tx.update(changed.build()));
     }
 

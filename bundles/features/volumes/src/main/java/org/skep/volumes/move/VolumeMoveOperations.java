@@ -98,9 +98,6 @@ public final class VolumeMoveOperations implements ControlMethods {
                                 + ", which was removed",
                         new RecoveryAdvice(volume).all()));
         VolumeMoveValidator.requireReady(sourceNode);
-        DrainRules.findVersionObstacle(sourceNode).ifPresent(obstacle -> {
-            throw VolumeMoveValidator.refused(obstacle, "");
-        });
 
         VolumeMove move = VolumeMove.newBuilder()
                 .setId(Ids.random())
@@ -115,6 +112,9 @@ public final class VolumeMoveOperations implements ControlMethods {
                 throw VolumeMoveValidator.refused(
                         "volume " + Names.of(member) + " does not belong to one replica of service " + service,
                         "scale the service to 1, or remove it, first");
+            });
+            new DrainRules(view).findDataOutside(member, source.getNodeId()).ifPresent(obstacle -> {
+                throw VolumeMoveValidator.refused(obstacle, "");
             });
             new VolumeMoveValidator(view).requireTasksCanRun(member, destination);
         }

@@ -55,19 +55,16 @@ public record DrainRules(View view) {
         }
         return group.stream()
                 .flatMap(volume -> findMoveObstacle(volume, nodeId).stream())
-                .min(Comparator.naturalOrder())
-                .or(() -> view.nodes()
-                        .get(nodeId)
-                        .filter(any -> !group.isEmpty())
-                        .flatMap(DrainRules::findVersionObstacle));
+                .min(Comparator.naturalOrder());
     }
 
     /** Returns why the data of the node's tasks may not be in their volumes. */
     public static Optional<String> findVersionObstacle(Node node) {
         return NodeRules.knowsImageVolumes(node)
                 ? Optional.empty()
-                : Optional.of("node " + Names.of(node) + " runs an older version, which deletes the data in an image's"
-                        + " VOLUME with the task, and does not report that data; upgrade the node first");
+                : Optional.of(
+                        "node " + Names.of(node) + " runs an older version, which deletes the data in an image's"
+                                + " VOLUME with the task, and does not report that data; keep the node active, and upgrade it first");
     }
 
     private Optional<String> findMoveObstacle(Volume volume, String nodeId) {
@@ -76,7 +73,23 @@ public record DrainRules(View view) {
                 : new VolumeUse(view)
                         .findFixedUser(volume, nodeId)
                         .map(other -> "service " + other + " also mounts volume " + Names.of(volume)
-                                + ", and cannot follow the data; remove that service first");
+                                + ", and cannot follow the data; remove that service first")
+                        .or(() -> findDataOutside(volume, nodeId));
+    }
+
+    /** Returns why files that a task has below its mount of the volume would not move with the volume. */
+    public Optional<String> findDataOutside(Volume volume, String nodeId) {
+        return view.nodes().get(nodeId).flatMap(DrainRules::findVersionObstacle).or(() -> new VolumeUse(view)
+                .liveTasks(volume).stream()
+                        .filter(task -> task.getNodeId().equals(nodeId) && VolumeUse.isActive(task))
+                        .flatMap(
+                                task -> ImageVolumeRecords.anonymousBelow(task, volume, view)
+                                        .map(
+                                                target -> "service " + Sources.serviceName(task)
+                                                        + " has an anonymous volume at " + target
+                                                        + ", which is not part of volume " + Names.of(volume)
+                                                        + "; copy or dump its files, and then scale the service to 0, which deletes them"))
+                        .min(Comparator.naturalOrder()));
     }
 
     /** Returns whether the drain of the task's node leaves the task alone. */

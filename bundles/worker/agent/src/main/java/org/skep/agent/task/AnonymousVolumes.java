@@ -60,13 +60,33 @@ record AnonymousVolumes(WorkerTask record) {
             return !driver.equals(entry.getValue().getDriver())
                     || entry.getValue().getRenewed() && !resumes;
         });
+        volumes.replaceAll(
+                (target, volume) -> mountsAbove(target).equals(new AnonymousVolumes(predecessor).mountsAbove(target))
+                        ? volume
+                        : volume.toBuilder()
+                                .setUnused(volume.getUnused() || isStoredInSource(target))
+                                .build());
         return volumes;
+    }
+
+    /** Returns the targets and sources of the mounts at the directory and above the directory. */
+    private Set<List<String>> mountsAbove(String directory) {
+        return mounts().stream()
+                .filter(mount -> Path.of(directory).startsWith(target(mount)))
+                .map(mount -> List.of(target(mount), mount.getSource()))
+                .collect(Collectors.toSet());
+    }
+
+    private boolean isStoredInSource(String target) {
+        return record.getTask().getNestedVolumesList().contains(target)
+                && !declared().containsKey(target);
     }
 
     ImageVolumeOptions imageVolumeOptions() {
         Task task = record.getTask();
         return new ImageVolumeOptions(
                 record.getAnonymousVolumesMap().entrySet().stream()
+                        .filter(entry -> !(entry.getValue().getUnused() && isStoredInSource(entry.getKey())))
                         .collect(Collectors.toMap(
                                 Map.Entry::getKey, entry -> entry.getValue().getName())),
                 mounts().stream()
