@@ -42,7 +42,7 @@ public final class HeapCost {
     private static final long ACTIVE_ATTACHMENT = 1_500;
 
     /** The heap of a task without networks. A larger task is charged twice its serialized size. */
-    private static final long MIN_TASK = 1_100;
+    private static final long MIN_TASK = 1_140;
 
     private static final long OBJECT = 4_000;
 
