@@ -91,13 +91,15 @@ public record ProjectRemover(ComposeProjects projects, String project, Optional<
         return projects.control();
     }
 
-    private List<StackChange> removeOnly(List<Service> services) {
+    private List<StackChange> removeOnly(List<Service> services) throws InterruptedException {
         List<StackChange> changes = new ArrayList<>();
         for (Service service : services) {
             control().services().remove(service.getId());
             changes.add(
                     removal("service", Names.of(service)).setId(service.getId()).build());
         }
+        // A network is in use until its tasks have ended.
+        new ServiceWaiter(control(), projects.clock(), Optional.empty()).awaitRemoved(changes, projects.session());
         file.ifPresent(named -> {
             changes.addAll(removeUnused(
                     "secret",
