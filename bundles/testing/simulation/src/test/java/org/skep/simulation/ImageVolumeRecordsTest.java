@@ -72,7 +72,7 @@ class ImageVolumeRecordsTest extends StackFixture {
     void anonymousVolumeOfAnotherTaskDoesNotCoverAStoredDirectory() {
         start(db("db", WRITER));
         reportStored("db", "/files/data");
-        reportAnonymous(task("db"), "/files/data", /* renewed= */ true);
+        reportAnonymous(task("db"), "/files/data");
 
         run("service update --force app_db");
         world.time.advance(20);
@@ -83,7 +83,7 @@ class ImageVolumeRecordsTest extends StackFixture {
     @Test
     void tableHasTheAnonymousVolumeOfAnOlderReplica() {
         start(db("db", "command: serve"));
-        reportAnonymous(task("db"), "/files/data", /* renewed= */ true);
+        reportAnonymous(task("db"), "/files/data");
 
         run("service scale app_db=2");
 
@@ -92,10 +92,10 @@ class ImageVolumeRecordsTest extends StackFixture {
 
     @Test
     void volumeDoesNotMoveWithoutTheAnonymousVolumeBelowItsMount() {
-        start(db("db", WRITER));
-        reportAnonymous(task("db"), "/files/data", /* renewed= */ false);
+        // The simulated engine never stores an image's volume in a source.
+        start("  db: {image: 'cache:good', volumes: ['data:/image']}\n");
 
-        assertFails("volume move app_data --to host2", "anonymous volume at /files/data");
+        assertFails("volume move app_data --to host2", "anonymous volume at /image/volume");
         assertThat(run("node drain --dry-run host1")).contains("can block the drain");
         world.run("node update --availability drain host1");
         world.time.advance(60);
@@ -103,7 +103,25 @@ class ImageVolumeRecordsTest extends StackFixture {
 
         run("node drain --force host1");
         world.time.advance(120);
+        assertThat(hostsOf("db"))
+                .as("the ended task still has the anonymous volume")
+                .isEmpty();
+
+        run("service scale -d app_db=0");
+        world.time.advance(20);
+        run("service scale -d app_db=1");
+        world.time.advance(120);
         assertThat(hostsOf("db")).hasSize(1).doesNotContain("host1");
+    }
+
+    @Test
+    void volumeDoesNotMoveUntilItsTaskHasReportedItsAnonymousVolumes() {
+        start(db("db", WRITER));
+        Task.Builder unreported = task("db").toBuilder();
+        unreported.getStatusBuilder().clearReportsAnonymousVolumes();
+        world.manager.store.write(tx -> tx.update(unreported.build()));
+
+        assertFails("volume move app_data --to host2", "has not reported");
     }
 
     @Test
@@ -160,19 +178,19 @@ class ImageVolumeRecordsTest extends StackFixture {
         world.time.advance(10);
     }
 
-    /** The simulated images have no volumes, so this method replaces the report of the node. */
+    /** The simulated engine stores no volume in a source, so this method replaces the report of the node. */
     private void reportStored(String service, String target) {
         Task.Builder task = task(service).toBuilder();
         task.getStatusBuilder().addNestedVolumes(target);
         world.manager.store.write(tx -> new SourceRecords(tx).start(task.build()));
     }
 
-    private void reportAnonymous(Task task, String target, boolean renewed) {
+    private void reportAnonymous(Task task, String target) {
         Task.Builder changed = task.toBuilder();
         changed.getStatusBuilder()
                 .addAnonymousVolumesBuilder()
                 .setTarget(target)
-                .setRenewed(renewed);
+                .setRenewed(true);
         world.manager.store.write(tx -> tx.update(changed.build()));
     }
 

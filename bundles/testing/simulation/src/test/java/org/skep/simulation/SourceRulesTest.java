@@ -403,7 +403,7 @@ class SourceRulesTest extends StackFixture {
         start("  db: {image: 'cache:good'}");
 
         assertThat(run("node drain --dry-run host1"))
-                .contains("leaves the data of the anonymous volume at /image-volume");
+                .contains("leaves the data of the anonymous volume at /image/volume");
     }
 
     @Test

@@ -60,33 +60,29 @@ record AnonymousVolumes(WorkerTask record) {
             return !driver.equals(entry.getValue().getDriver())
                     || entry.getValue().getRenewed() && !resumes;
         });
-        volumes.replaceAll(
-                (target, volume) -> mountsAbove(target).equals(new AnonymousVolumes(predecessor).mountsAbove(target))
-                        ? volume
-                        : volume.toBuilder()
-                                .setUnused(volume.getUnused() || isStoredInSource(target))
-                                .build());
         return volumes;
     }
 
-    /** Returns the targets and sources of the mounts at the directory and above the directory. */
-    private Set<List<String>> mountsAbove(String directory) {
+    private String describeMountsAbove(String directory) {
         return mounts().stream()
                 .filter(mount -> Path.of(directory).startsWith(target(mount)))
-                .map(mount -> List.of(target(mount), mount.getSource()))
-                .collect(Collectors.toSet());
+                .map(mount -> mount.getSource() + ":" + target(mount))
+                .sorted()
+                .collect(Collectors.joining(","));
     }
 
-    private boolean isStoredInSource(String target) {
+    /** Whether the task's source stores the directory, and no task has used the volume with the same mounts. */
+    private boolean isReplacedBySource(String target, ReplicaVolume volume) {
         return record.getTask().getNestedVolumesList().contains(target)
-                && !declared().containsKey(target);
+                && !declared().containsKey(target)
+                && !volume.getUsedBelowList().contains(describeMountsAbove(target));
     }
 
     ImageVolumeOptions imageVolumeOptions() {
         Task task = record.getTask();
         return new ImageVolumeOptions(
                 record.getAnonymousVolumesMap().entrySet().stream()
-                        .filter(entry -> !(entry.getValue().getUnused() && isStoredInSource(entry.getKey())))
+                        .filter(entry -> !isReplacedBySource(entry.getKey(), entry.getValue()))
                         .collect(Collectors.toMap(
                                 Map.Entry::getKey, entry -> entry.getValue().getName())),
                 mounts().stream()
@@ -122,19 +118,24 @@ record AnonymousVolumes(WorkerTask record) {
                             && !mount.getVolumeOptions().getNocopy()
                             && !inProject)
                     .build();
+            ReplicaVolume used = Optional.ofNullable(
+                            record.getAnonymousVolumesMap().get(reported.target()))
+                    .filter(known -> known.getName().equals(name))
+                    .map(known -> known.toBuilder().clearUnused().build())
+                    .orElse(first);
+            String mounts = describeMountsAbove(reported.target());
             volumes.put(
                     reported.target(),
-                    Optional.ofNullable(record.getAnonymousVolumesMap().get(reported.target()))
-                            .filter(known -> known.getName().equals(name))
-                            .map(known -> known.toBuilder().clearUnused().build())
-                            .orElse(first));
+                    used.getUsedBelowList().contains(mounts)
+                            ? used
+                            : used.toBuilder().addUsedBelow(mounts).build());
         }
         return volumes;
     }
 
     /** Returns the status with the recorded volumes. */
     TaskStatus addTo(TaskStatus status) {
-        TaskStatus.Builder builder = status.toBuilder().clearAnonymousVolumes();
+        TaskStatus.Builder builder = status.toBuilder().clearAnonymousVolumes().setReportsAnonymousVolumes(true);
         new TreeMap<>(record.getAnonymousVolumesMap())
                 .forEach((target, volume) -> builder.addAnonymousVolumes(AnonymousVolume.newBuilder()
                         .setTarget(target)

@@ -31,6 +31,13 @@ class AnonymousVolumesTest {
                 .isEqualTo(Map.of(TARGET, "anonymous"));
     }
 
+    @Test
+    void rollbackToEarlierMountsReturnsTheAnonymousVolumeThatTheyHad() {
+        WorkerTask unmounted = withAnonymousVolume(replace(withAnonymousVolume(task("/app")), task("/ap")));
+
+        assertThat(inherited(replace(unmounted, task("/app")))).isEqualTo(Map.of(TARGET, "anonymous"));
+    }
+
     private static WorkerTask task(String mountTarget) {
         WorkerTask.Builder record = WorkerTask.newBuilder();
         record.getTaskBuilder()
