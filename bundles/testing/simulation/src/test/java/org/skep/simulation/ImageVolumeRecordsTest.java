@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Task;
 import org.skep.protocol.volume.DataRow;
@@ -112,6 +114,17 @@ class ImageVolumeRecordsTest extends StackFixture {
         run("service scale -d app_db=1");
         world.time.advance(120);
         assertThat(hostsOf("db")).hasSize(1).doesNotContain("host1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--image cache:crash", "--image cache:crash --restart-condition none"})
+    void anonymousVolumeBlocksAMoveWhileNoTaskRuns(String flags) {
+        start("  db: {image: 'cache:good', volumes: ['data:/image']}\n");
+
+        run("service update -d --no-resolve-image " + flags + " app_db");
+        world.time.advance(120);
+
+        assertFails("volume move app_data --to host2", "anonymous volume at /image/volume");
     }
 
     @Test

@@ -79,28 +79,30 @@ public record DrainRules(View view) {
 
     /** Returns why files that a task has below its mount of the volume would not move with the volume. */
     public Optional<String> findDataOutside(Volume volume, String nodeId) {
-        return view.nodes().get(nodeId).flatMap(DrainRules::findVersionObstacle).or(() -> new VolumeUse(view)
-                .tasks(volume).stream()
-                        .filter(VolumeUse::isActive)
-                        // A replacement that has yet to run gets the anonymous volumes of its predecessor.
-                        .flatMap(task -> task.getStatus().hasRunningSince()
-                                ? Stream.of(task)
-                                : view.tasks().get(task.getPredecessorId()).stream())
-                        .filter(task -> task.getNodeId().equals(nodeId)
-                                && task.getStatus().hasRunningSince())
-                        .flatMap(task -> describeDataOutside(task, volume))
-                        .min(Comparator.naturalOrder()));
+        List<Task> tasks = new VolumeUse(view).tasks(volume);
+        // The node keeps an anonymous volume while any task refers to the volume, even if that task has ended.
+        Stream<String> kept = tasks.stream()
+                .filter(task -> task.getNodeId().equals(nodeId) && task.getDesiredState() != TaskState.REMOVE)
+                .flatMap(task -> ImageVolumeRecords.anonymousBelow(task, volume, view)
+                        .map(target -> describeAnonymous(task, target, volume)));
+        Stream<String> unknown = tasks.stream()
+                .filter(VolumeUse::isActive)
+                .flatMap(task -> task.getStatus().hasRunningSince()
+                        ? Stream.of(task)
+                        : view.tasks().get(task.getPredecessorId()).stream())
+                .filter(task -> task.getNodeId().equals(nodeId)
+                        && task.getStatus().hasRunningSince()
+                        && !task.getStatus().getReportsAnonymousVolumes())
+                .map(task -> "service " + Sources.serviceName(task)
+                        + " has not reported its anonymous volumes; try again while its task runs");
+        return view.nodes().get(nodeId).flatMap(DrainRules::findVersionObstacle).or(() -> Stream.concat(kept, unknown)
+                .min(Comparator.naturalOrder()));
     }
 
-    private Stream<String> describeDataOutside(Task task, Volume volume) {
-        String service = "service " + Sources.serviceName(task);
-        if (!task.getStatus().getReportsAnonymousVolumes()) {
-            return Stream.of(service + " has not reported its anonymous volumes; try again while its task runs");
-        }
-        return ImageVolumeRecords.anonymousBelow(task, volume, view)
-                .map(target -> service + " has an anonymous volume at " + target + ", which is not part of volume "
-                        + Names.of(volume)
-                        + "; copy or dump its files, and then scale the service to 0, which deletes them");
+    private static String describeAnonymous(Task task, String target, Volume volume) {
+        return "service " + Sources.serviceName(task) + " has an anonymous volume at " + target
+                + ", which is not part of volume " + Names.of(volume)
+                + "; copy or dump its files, and then scale the service to 0, which deletes them";
     }
 
     /** Returns whether the drain of the task's node leaves the task alone. */
