@@ -398,10 +398,10 @@ class StackScopeIT {
                 .expectSuccess();
         sshAs("local", file.formatted("shared.test/other:80"), DEPLOY + "neighbor -")
                 .expectSuccess();
-        // Only a published route can be in maintenance.
+        // Unlike "route ls", this command lists only the published routes.
         eventually(
                 "the route is published",
-                () -> node.skep("route maintenance shared.test/other").status() == 0);
+                () -> node.skep("route top").expectSuccess().contains("shared.test/other"));
 
         sshAs("ci", "", "stack rm mine-shared").expectSuccess();
 
