@@ -186,7 +186,14 @@ class ComposeIT {
                 "services: {web: {build: ., image: skeptest-web, volumes: [\"cache:/cache\"]}}\nvolumes: {cache: }");
         compose("build").expectSuccess();
         node.skep("swarm", "update", "--task-history-limit", "0").expectSuccess();
-        node.skep("stack", "deploy", "-c", project.resolve("compose.yaml").toString(), "skeptest")
+        node.skep(
+                        "stack",
+                        "deploy",
+                        "--resolve-image",
+                        "never",
+                        "-c",
+                        project.resolve("compose.yaml").toString(),
+                        "skeptest")
                 .expectSuccess();
         node.skep("task", "exec", "skeptest_web.1", "touch", "/data/a.mark", "/etc/a.mark", "/cache/nested/a.mark")
                 .expectSuccess();
