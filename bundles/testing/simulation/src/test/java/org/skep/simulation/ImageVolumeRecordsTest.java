@@ -117,14 +117,42 @@ class ImageVolumeRecordsTest extends StackFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--image cache:crash", "--image cache:crash --restart-condition none"})
+    @ValueSource(
+            strings = {
+                "--image cache:crash",
+                "--image cache:crash --restart-condition none",
+                "--image db:crash",
+                "--image db:crash --mount-rm /image"
+            })
     void anonymousVolumeBlocksAMoveWhileNoTaskRuns(String flags) {
         start("  db: {image: 'cache:good', volumes: ['data:/image']}\n");
 
+        run("swarm update --task-history-limit 0");
         run("service update -d --no-resolve-image " + flags + " app_db");
         world.time.advance(120);
 
         assertFails("volume move app_data --to host2", "anonymous volume at /image/volume");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--image cache:crash", "--image cache:crash --restart-condition none"})
+    void tableHasTheAnonymousVolumeWhileNoTaskRuns(String flags) {
+        start("  db: {image: 'cache:good'}\n");
+
+        run("swarm update --task-history-limit 0");
+        run("service update -d --no-resolve-image " + flags + " app_db");
+        world.time.advance(120);
+
+        assertThat(row("db").getNodesList()).containsExactly("host1");
+    }
+
+    @Test
+    void namedVolumeThatReplacesAnAnonymousVolumeMoves() {
+        start("  db: {image: 'cache:good'}\n");
+
+        apply(db("db", "volumes: ['data:/image/volume']"));
+
+        assertThat(row("db").getDrain()).isEqualTo(DataRow.Result.MOVES);
     }
 
     @Test

@@ -81,6 +81,11 @@ public interface TaskController extends AutoCloseable {
      */
     void remove();
 
+    /** Like {@link #remove()}, but keeps the given anonymous volumes, which the caller deletes with their last task. */
+    default void remove(Set<String> keptVolumes) {
+        remove();
+    }
+
     /** Returns the current runtime status of the task. */
     TaskRuntimeStatus status();
 

@@ -161,13 +161,7 @@ public final class DataTable {
     /** Returns by target whether an update renews the volume. Only a node can report that, because it depends on the image. */
     private Map<String, Boolean> anonymousVolumes(Task task) {
         Map<String, Boolean> renewed = new TreeMap<>();
-        List<Task> started = stored.tasks().ofService(task.getServiceId()).stream()
-                .filter(other -> other.getStatus().hasRunningSince())
-                .sorted(Comparator.comparing(
-                        other -> Times.instant(other.getMeta().getCreatedAt())))
-                .toList();
-        started.stream()
-                .filter(other -> VolumeUse.isActive(other) || other.equals(started.get(started.size() - 1)))
+        reportingTasks(task)
                 .flatMap(other -> other.getStatus().getAnonymousVolumesList().stream())
                 .filter(volume -> !volume.getUnused())
                 .forEach(volume -> renewed.put(HostPaths.normalize(volume.getTarget()), volume.getRenewed()));
@@ -175,6 +169,17 @@ public final class DataTable {
                 .filter(mount -> mount.getType() != Mount.Type.VOLUME || VolumeUse.isNamed(mount))
                 .forEach(mount -> renewed.remove(HostPaths.normalize(mount.getTarget())));
         return renewed;
+    }
+
+    /** Returns the service's active tasks that have reported their anonymous volumes, and the newest such task. */
+    private Stream<Task> reportingTasks(Task task) {
+        List<Task> started = stored.tasks().ofService(task.getServiceId()).stream()
+                .filter(other -> other.getStatus().getReportsAnonymousVolumes())
+                .sorted(Comparator.comparing(
+                        other -> Times.instant(other.getMeta().getCreatedAt())))
+                .toList();
+        return started.stream()
+                .filter(other -> VolumeUse.isActive(other) || other.equals(started.get(started.size() - 1)));
     }
 
     private TaskResult predict(Task task) {
@@ -312,7 +317,8 @@ public final class DataTable {
         DataRow.Builder row = newRow(task, target, result, Result.STARTS_EMPTY)
                 .setType(DataRow.Type.ANONYMOUS)
                 .setSeparate(!new VolumeUse(draft).isSingleSlot(task, Mount.getDefaultInstance()))
-                .addAllNodes(taskNodes(task));
+                .addAllNodes(
+                        names(reportingTasks(task).flatMap(other -> stored.nodes().get(other.getNodeId()).stream())));
         if (row.getUpdate() != Result.WAITS && (isRenewed || startsFirst(task) || leavesInUpdate(task, result))) {
             row.setUpdate(Result.STARTS_EMPTY);
         }
@@ -369,11 +375,11 @@ public final class DataTable {
         return source.filter(Source::isRequired).isPresent()
                         && new SourceGroup(stored).findNode(task) instanceof DataNode.Recorded recorded
                 ? List.of(VolumeLocations.nodeName(recorded.locations().get(0)))
-                : taskNodes(task);
+                : names(liveNodes(task));
     }
 
-    private List<String> taskNodes(Task task) {
-        return liveNodes(task).map(Names::of).distinct().sorted().toList();
+    private static List<String> names(Stream<Node> nodes) {
+        return nodes.map(Names::of).distinct().sorted().toList();
     }
 
     private Stream<Node> liveNodes(Task task) {

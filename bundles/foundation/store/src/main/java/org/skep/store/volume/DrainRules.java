@@ -79,22 +79,24 @@ public record DrainRules(View view) {
 
     /** Returns why files that a task has below its mount of the volume would not move with the volume. */
     public Optional<String> findDataOutside(Volume volume, String nodeId) {
-        List<Task> tasks = new VolumeUse(view).tasks(volume);
-        // The node keeps an anonymous volume while any task refers to the volume, even if that task has ended.
-        Stream<String> kept = tasks.stream()
-                .filter(task -> task.getNodeId().equals(nodeId) && task.getDesiredState() != TaskState.REMOVE)
-                .flatMap(task -> ImageVolumeRecords.anonymousBelow(task, volume, view)
-                        .map(target -> describeAnonymous(task, target, volume)));
-        Stream<String> unknown = tasks.stream()
-                .filter(VolumeUse::isActive)
-                .flatMap(task -> task.getStatus().hasRunningSince()
-                        ? Stream.of(task)
-                        : view.tasks().get(task.getPredecessorId()).stream())
-                .filter(task -> task.getNodeId().equals(nodeId)
-                        && task.getStatus().hasRunningSince()
-                        && !task.getStatus().getReportsAnonymousVolumes())
-                .map(task -> "service " + Sources.serviceName(task)
-                        + " has not reported its anonymous volumes; try again while its task runs");
+        // Each task of a replica reports all its anonymous volumes, also those that only a rollback would use again.
+        Stream<String> kept = view.tasks().onNode(nodeId).stream()
+                .filter(task -> task.getDesiredState() != TaskState.REMOVE)
+                .flatMap(task -> task.getStatus().getAnonymousVolumesList().stream()
+                        .filter(anonymous -> !anonymous.getRenewed()
+                                && anonymous.getCoveredVolumesList().contains(Names.of(volume)))
+                        .map(anonymous -> describeAnonymous(task, anonymous.getTarget(), volume)));
+        Stream<String> unknown = new VolumeUse(view)
+                .tasks(volume).stream()
+                        .filter(VolumeUse::isActive)
+                        .flatMap(task -> task.getStatus().hasRunningSince()
+                                ? Stream.of(task)
+                                : view.tasks().get(task.getPredecessorId()).stream())
+                        .filter(task -> task.getNodeId().equals(nodeId)
+                                && task.getStatus().hasRunningSince()
+                                && !task.getStatus().getReportsAnonymousVolumes())
+                        .map(task -> "service " + Sources.serviceName(task)
+                                + " has not reported its anonymous volumes; try again while its task runs");
         return view.nodes().get(nodeId).flatMap(DrainRules::findVersionObstacle).or(() -> Stream.concat(kept, unknown)
                 .min(Comparator.naturalOrder()));
     }

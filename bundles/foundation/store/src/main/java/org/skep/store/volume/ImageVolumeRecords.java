@@ -1,6 +1,5 @@
 package org.skep.store.volume;
 
-import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -44,22 +43,6 @@ public final class ImageVolumeRecords {
         return task.getSpec().getContainer().getMountsList().stream()
                 .flatMap(mount -> new VolumeUse(view).record(task, mount).stream())
                 .anyMatch(volume -> volume.getNestedVolumesCount() > 0);
-    }
-
-    /** Returns the targets of the image's volumes that the replica keeps below a mount of the volume. */
-    static Stream<String> anonymousBelow(Task task, Volume volume, View view) {
-        List<Mount> mounts = task.getSpec().getContainer().getMountsList();
-        return task.getStatus().getAnonymousVolumesList().stream()
-                .filter(anonymous -> !anonymous.getRenewed() && !anonymous.getUnused())
-                .map(anonymous -> Path.of(anonymous.getTarget()))
-                .filter(target -> mounts.stream()
-                        .filter(mount -> target.startsWith(mount.getTarget()))
-                        .max(Comparator.comparing(mount -> mount.getTarget().length()))
-                        .filter(nearest -> !nearest.getReadonly())
-                        .flatMap(nearest -> new VolumeUse(view).record(task, nearest))
-                        .filter(found -> found.getId().equals(volume.getId()))
-                        .isPresent())
-                .map(Path::toString);
     }
 
     private static boolean hasWriter(Source source, View view) {

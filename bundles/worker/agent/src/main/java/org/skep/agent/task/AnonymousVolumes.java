@@ -2,13 +2,16 @@ package org.skep.agent.task;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.api.runtime.AnonymousMount;
 import org.skep.api.runtime.ContainerLabels;
 import org.skep.api.runtime.ImageVolumeOptions;
@@ -63,9 +66,12 @@ record AnonymousVolumes(WorkerTask record) {
         return volumes;
     }
 
+    private Stream<Mount> mountsAbove(String directory) {
+        return mounts().stream().filter(mount -> Path.of(directory).startsWith(target(mount)));
+    }
+
     private String describeMountsAbove(String directory) {
-        return mounts().stream()
-                .filter(mount -> Path.of(directory).startsWith(target(mount)))
+        return mountsAbove(directory)
                 .map(mount -> mount.getSource() + ":" + target(mount))
                 .sorted()
                 .collect(Collectors.joining(","));
@@ -123,14 +129,26 @@ record AnonymousVolumes(WorkerTask record) {
                     .filter(known -> known.getName().equals(name))
                     .map(known -> known.toBuilder().clearUnused().build())
                     .orElse(first);
-            String mounts = describeMountsAbove(reported.target());
-            volumes.put(
-                    reported.target(),
-                    used.getUsedBelowList().contains(mounts)
-                            ? used
-                            : used.toBuilder().addUsedBelow(mounts).build());
+            volumes.put(reported.target(), withMountsAbove(used, reported.target()));
         }
         return volumes;
+    }
+
+    private ReplicaVolume withMountsAbove(ReplicaVolume volume, String target) {
+        Set<String> usedBelow = new TreeSet<>(volume.getUsedBelowList());
+        usedBelow.add(describeMountsAbove(target));
+        Set<String> covered = new TreeSet<>(volume.getCoveredVolumesList());
+        mountsAbove(target)
+                .max(Comparator.comparing(mount -> target(mount).length()))
+                .filter(nearest ->
+                        nearest.getType() == Mount.Type.VOLUME && isSource(nearest) && !nearest.getReadonly())
+                .ifPresent(nearest -> covered.add(nearest.getSource()));
+        return volume.toBuilder()
+                .clearUsedBelow()
+                .addAllUsedBelow(usedBelow)
+                .clearCoveredVolumes()
+                .addAllCoveredVolumes(covered)
+                .build();
     }
 
     /** Returns the status with the recorded volumes. */
@@ -140,7 +158,8 @@ record AnonymousVolumes(WorkerTask record) {
                 .forEach((target, volume) -> builder.addAnonymousVolumes(AnonymousVolume.newBuilder()
                         .setTarget(target)
                         .setRenewed(volume.getRenewed())
-                        .setUnused(volume.getUnused())));
+                        .setUnused(volume.getUnused())
+                        .addAllCoveredVolumes(volume.getCoveredVolumesList())));
         return builder.build();
     }
 

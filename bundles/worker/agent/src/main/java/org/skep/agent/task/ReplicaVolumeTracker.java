@@ -113,6 +113,11 @@ final class ReplicaVolumeTracker {
         }
     }
 
+    /** Leaves the recorded volumes to {@link #release}, because a later task may keep a volume without mounting it. */
+    void removeContainer(TaskRecord record, TaskController controller) {
+        controller.remove(names(record.content().getAnonymousVolumesMap()));
+    }
+
     /** Deletes the volumes of a removed task that no other task refers to. */
     void release(TaskRecord record) throws InterruptedException {
         try (KeyedLock.Handle lock = lock(record)) {

@@ -240,7 +240,7 @@ final class TaskActions {
                     if (!logArchived && !abandoning && hasLog(/* follow= */ false)) {
                         logArchived = context.logArchiver().archive(record.task(), controller.get()::logs);
                     }
-                    controller.get().remove();
+                    replicaVolumes.removeContainer(record, controller.get());
                 }
             } catch (DependencyUnavailableException e) {
                 if (!abandoning) {

@@ -100,6 +100,37 @@ class ImageVolumesTest {
     }
 
     @Test
+    void removalKeepsTheVolumesOfTheReplica() throws Exception {
+        TaskController first = run(task("true"), ImageVolumeOptions.NONE);
+        List<String> names = volumeNames(first);
+
+        first.remove(Set.copyOf(names));
+
+        assertThat(volumes().find(names.get(0))).isPresent();
+        assertThat(volumes().find(names.get(1))).isPresent();
+
+        // The replacement is removed before the node has recorded its new volume.
+        String data = names.get(1);
+        TaskController second =
+                run(task("true"), new ImageVolumeOptions(Map.of("/db/main/data", data), Set.of(), Set.of()));
+        String unrecorded = volumeNames(second).get(0);
+
+        second.remove(Set.of(data));
+
+        assertThat(volumes().find(unrecorded)).isEmpty();
+        assertThat(volumes().find(data)).isPresent();
+        for (String name : names) {
+            volumes().remove(name);
+        }
+    }
+
+    private static List<String> volumeNames(TaskController task) throws InterruptedException {
+        return task.anonymousMounts(Set.of()).stream()
+                .map(AnonymousMount::volumeName)
+                .toList();
+    }
+
+    @Test
     void anEmptyVolumeIsPartOfTheNamedVolumeAboveIt() throws Exception {
         assertStoresInSource(namedVolume());
     }

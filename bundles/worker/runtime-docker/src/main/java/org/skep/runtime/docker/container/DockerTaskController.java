@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -497,8 +498,21 @@ public final class DockerTaskController implements TaskController {
 
     @Override
     public void remove() {
+        remove(Set.of());
+    }
+
+    @Override
+    public void remove(Set<String> keptVolumes) {
         id().ifPresent(id -> {
-            removeContainer(id);
+            // The engine deletes either all or none of the volumes that it has created for a container.
+            removeContainer(
+                    id,
+                    keptVolumes.isEmpty()
+                            || Collections.disjoint(
+                                    keptVolumes,
+                                    volumes()
+                                            .map(ContainerVolumes::createdNames)
+                                            .orElse(Set.of())));
             resolverFiles.delete(lifecycle.eventTaskId());
         });
         lifecycle.onRemoved();
@@ -506,10 +520,14 @@ public final class DockerTaskController implements TaskController {
     }
 
     private void removeContainer(String id) {
+        removeContainer(id, /* withVolumes= */ true);
+    }
+
+    private void removeContainer(String id, boolean withVolumes) {
         try {
             engine.callUninterruptibly(client -> client.removeContainerCmd(id)
                     .withForce(true)
-                    .withRemoveVolumes(true)
+                    .withRemoveVolumes(withVolumes)
                     .exec());
         } catch (NotFoundException e) {
             LOG.debug("The container of task {} is gone already", task.name());
