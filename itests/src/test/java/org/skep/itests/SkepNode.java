@@ -33,6 +33,7 @@ final class SkepNode implements AutoCloseable {
     private final int sshPort;
     private Process process;
     private int startCount;
+    private String heapOption = "";
 
     SkepNode(Path stateDir, String... options) {
         this(Distribution.unpack(), stateDir, options);
@@ -67,6 +68,11 @@ final class SkepNode implements AutoCloseable {
         return sshPort;
     }
 
+    /** Applies from the next start. */
+    void setHeap(int mebibytes) {
+        heapOption = " -Xmx" + mebibytes + "m";
+    }
+
     /** Starts the daemon and waits until it is ready. */
     void start() {
         launch();
@@ -89,7 +95,7 @@ final class SkepNode implements AutoCloseable {
         builder.environment()
                 .merge(
                         "SKEPD_OPTS",
-                        SkepdProcess.SHORT_LIVED + " " + NO_INTERNET,
+                        SkepdProcess.SHORT_LIVED + " " + NO_INTERNET + heapOption,
                         (inherited, own) -> inherited + " " + own);
         try {
             process = builder.redirectErrorStream(true)

@@ -17,9 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.UnaryOperator;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -168,33 +166,9 @@ class StackScopeIT {
         List<String> rows = new ArrayList<>(table("routes.txt", "allow"));
         rows.addAll(table("routes.txt", "deny"));
 
-        assertThat(routePatterns()).hasSizeGreaterThan(50).allSatisfy(route -> assertThat(rows)
+        assertThat(ApiRoutes.patterns()).hasSizeGreaterThan(50).allSatisfy(route -> assertThat(rows)
                 .as("a row of routes.txt for %s", route)
                 .anyMatch(row -> row.matches(route + "([? ].*)?")));
-    }
-
-    /** Reads the routes from the sources, because the API does not list them. Returns regular expressions. */
-    private static List<String> routePatterns() throws IOException {
-        List<String> patterns = new ArrayList<>();
-        try (Stream<Path> files =
-                Files.walk(Distribution.sources().resolve("bundles/interfaces/docker-api/src/main/java"))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                String source = Files.readString(file);
-                find("(?s)void register\\(ApiRouter.*?\n {4}}", source)
-                        .flatMap(method ->
-                                find("\\.(?:get\\(|add\\(\\s*\"([A-Z]+)\",)\\s*\"(/[^\"]*)\"", method.group()))
-                        .forEach(route -> patterns.add(Objects.requireNonNullElse(route.group(1), "GET") + " "
-                                + route.group(2).replaceAll("\\{\\*?}", "[^/ ]+")));
-                find("(?s)ENGINE_PATHS = .*?;", source)
-                        .flatMap(list -> find("\"(\\w+)\"", list.group()))
-                        .forEach(group -> patterns.add("[A-Z]+ /" + group.group(1) + "(/\\S*)?"));
-            }
-        }
-        return patterns;
-    }
-
-    private static Stream<MatchResult> find(String regex, String text) {
-        return Pattern.compile(regex).matcher(text).results();
     }
 
     @Test

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.function.Function;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
+import org.skep.api.util.RequestMemory;
+import org.skep.shell.budget.OutputSize;
 
 /** The result of looking up several references: the objects found and the errors for the rest. */
 public record LookupResult<T>(List<T> objects, List<SkepException> failures) {
@@ -13,11 +15,15 @@ public record LookupResult<T>(List<T> objects, List<SkepException> failures) {
         List<T> objects = new ArrayList<>();
         List<SkepException> failures = new ArrayList<>();
         for (String reference : references) {
+            T object;
             try {
-                objects.add(lookup.apply(reference));
+                object = lookup.apply(reference);
             } catch (SkepException e) {
                 failures.add(e);
+                continue;
             }
+            RequestMemory.current().reserve(OutputSize.ofTree(object));
+            objects.add(object);
         }
         return new LookupResult<>(objects, failures);
     }

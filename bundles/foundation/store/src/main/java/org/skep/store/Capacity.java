@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.protocol.ManagerCapacity;
 import org.skep.protocol.value.ByteSize;
 
 /**
@@ -25,12 +26,6 @@ public record Capacity(long services, long otherObjects, long storedTasks, long 
     /** The code of the error for a change that does not fit. */
     public static final String EXCEEDED = ErrorCodes.CAPACITY_EXCEEDED;
 
-    /** The heap that a daemon needs without any state. */
-    private static final long DAEMON_BYTES = 48L << 20;
-
-    /** A snapshot must stay below 2 GiB, and an object's estimate is at least twice its serialized size. */
-    private static final long MAX_BYTES = 3_584L << 20;
-
     public Capacity {
         managers = List.copyOf(managers);
     }
@@ -43,9 +38,8 @@ public record Capacity(long services, long otherObjects, long storedTasks, long 
             return new Manager(name, Runtime.getRuntime().maxMemory());
         }
 
-        /** Leaves a quarter of the heap for the young generation and for requests. */
         public long capacity() {
-            return Math.min(MAX_BYTES, Math.max(0, heapBytes - DAEMON_BYTES) / 4 * 3);
+            return ManagerCapacity.of(heapBytes);
         }
     }
 
@@ -153,6 +147,6 @@ public record Capacity(long services, long otherObjects, long storedTasks, long 
 
     private String describeLimit() {
         return "the capacity of " + smallest().name() + " is " + ByteSize.print(limit())
-                + (limit() == MAX_BYTES ? ", which is the maximum for any heap size" : "");
+                + (limit() == ManagerCapacity.MAX_BYTES ? ", which is the maximum for any heap size" : "");
     }
 }

@@ -2,14 +2,19 @@ package org.skep.template;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.PrettyPrinter;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -24,17 +29,12 @@ public final class Json {
 
     public static String compact(Object value) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator generator = FACTORY.createGenerator(text)) {
-            write(generator, value);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        print(value, text, /* printer= */ null);
         return text.toString();
     }
 
     /** Serializes a list with four-space indentation, as {@code docker inspect} does. */
-    public static String pretty(List<?> values) {
-        StringWriter text = new StringWriter();
+    public static void printPretty(List<?> values, OutputStream out) {
         DefaultIndenter indenter = new DefaultIndenter("    ", "\n");
         DefaultPrettyPrinter printer = new DefaultPrettyPrinter(Separators.createDefaultInstance()
                 .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
@@ -42,12 +42,20 @@ public final class Json {
                 .withArrayEmptySeparator(""));
         printer.indentArraysWith(indenter);
         printer.indentObjectsWith(indenter);
-        try (JsonGenerator generator = FACTORY.createGenerator(text).setPrettyPrinter(printer)) {
-            write(generator, values);
+        print(values, new OutputStreamWriter(out, StandardCharsets.UTF_8), printer);
+    }
+
+    /** Prints what {@link #compact} returns. */
+    public static void printCompact(Object value, OutputStream out) {
+        print(value, new OutputStreamWriter(out, StandardCharsets.UTF_8), /* printer= */ null);
+    }
+
+    private static void print(Object value, Writer out, PrettyPrinter printer) {
+        try (JsonGenerator generator = FACTORY.createGenerator(out).setPrettyPrinter(printer)) {
+            write(generator.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET), value);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return text.toString();
     }
 
     private static void write(JsonGenerator generator, Object value) throws IOException {

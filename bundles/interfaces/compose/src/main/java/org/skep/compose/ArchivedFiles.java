@@ -1,6 +1,7 @@
 package org.skep.compose;
 
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.skep.api.util.RequestMemory;
 
 /**
  * The files of a project, read from a tar archive that may be compressed with gzip. Paths stay relative, because the
@@ -25,6 +27,7 @@ public final class ArchivedFiles implements Sources {
     private static final int MAX_FILE_SIZE = 8 << 20;
 
     private static final int MAX_TOTAL_SIZE = 64 << 20;
+    private static final int ENTRY_BYTES = 128;
     private static final int HEADER_SIZE = 512;
     private static final byte[] TAR_MAGIC = "ustar".getBytes(StandardCharsets.US_ASCII);
     private static final int TAR_MAGIC_OFFSET = 257;
@@ -76,6 +79,7 @@ public final class ArchivedFiles implements Sources {
             if (!entry.isFile()) {
                 continue;
             }
+            RequestMemory.current().reserve(ENTRY_BYTES + 2L * path.length());
             if (entry.getSize() > MAX_FILE_SIZE) {
                 oversizedPaths.add(path);
                 continue;
@@ -85,7 +89,7 @@ public final class ArchivedFiles implements Sources {
                 throw new IOException("the archive is larger than " + (MAX_TOTAL_SIZE >> 20)
                         + " MiB: leave out the files that no Compose file refers to");
             }
-            files.put(path, tar.readAllBytes());
+            files.put(path, RequestMemory.current().read(tar, MAX_FILE_SIZE));
         }
     }
 
@@ -98,7 +102,7 @@ public final class ArchivedFiles implements Sources {
         if (content == null) {
             throw new NoSuchFileException(path);
         }
-        return Arrays.copyOf(content, Math.min(maxBytes, content.length));
+        return RequestMemory.current().read(new ByteArrayInputStream(content), maxBytes);
     }
 
     @Override

@@ -23,6 +23,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.skep.api.SkepException;
 import org.skep.api.file.DirectoryTree;
 import org.skep.api.file.IoReasons;
+import org.skep.api.util.RequestMemory;
 import org.skep.protocol.value.ValueException;
 
 /**
@@ -204,7 +205,7 @@ public final class ExtractedProject implements Sources, AutoCloseable {
             throw new NoSuchFileException(path);
         }
         try (InputStream in = Files.newInputStream(locate(path))) {
-            return in.readNBytes(maxBytes);
+            return RequestMemory.current().read(in, maxBytes);
         }
     }
 

@@ -26,7 +26,7 @@ import org.skep.control.access.Principal;
 import org.skep.dashboard.snapshot.ClusterSnapshot;
 import org.skep.http.Exchange;
 import org.skep.protocol.Names;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.users.Login;
 import org.skep.shell.users.NodeUsers;
 import org.skep.shell.visit.Lines;
@@ -58,7 +58,7 @@ public final class DashboardHandler {
     private final NodeUsers users;
     private final StateBroadcaster broadcaster;
     private final Control control;
-    private final ResponseBudget budget;
+    private final MemoryBudget budget;
     private final PluginPanels panels;
     private final DashboardCommandHandler commands;
     private final ConsoleSessions consoles;
@@ -71,7 +71,7 @@ public final class DashboardHandler {
             @Reference StateBroadcaster broadcaster,
             @Reference Control control,
             @Reference Lines commandRunner,
-            @Reference ResponseBudget budget,
+            @Reference MemoryBudget budget,
             @Reference PluginPanels panels) {
         this.sessions = sessions;
         this.users = users;

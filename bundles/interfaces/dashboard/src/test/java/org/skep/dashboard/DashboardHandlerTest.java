@@ -41,7 +41,7 @@ import org.skep.api.node.NodeConfig;
 import org.skep.control.plugin.PluginServices;
 import org.skep.http.server.BlockingHttpServer;
 import org.skep.protocol.control.Content;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.users.FileUsers;
 import org.skep.shell.users.Login;
 import org.skep.shell.users.NodeUsers;
@@ -100,7 +100,7 @@ class DashboardHandlerTest {
                 new StateBroadcaster(null, null),
                 null,
                 lines,
-                new ResponseBudget(),
+                new MemoryBudget(),
                 new PluginPanels(panels, sections)));
         address = listener.open();
     }

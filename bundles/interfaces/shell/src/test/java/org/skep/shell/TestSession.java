@@ -13,7 +13,7 @@ import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.StackScope;
 import org.skep.shell.audit.AuditEvent;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.run.Shell;
 import org.skep.shell.session.SessionIdentity;
 import org.skep.shell.session.ShellSession;
@@ -24,7 +24,8 @@ public final class TestSession {
 
     public final FakeCommands commands = new FakeCommands();
     public final List<AuditEvent> auditEvents = new ArrayList<>();
-    public final Shell shell = new Shell(commands, auditEvents::add, new ResponseBudget(), name -> StackScope.ALL);
+    public final Shell shell =
+            new Shell(commands, auditEvents::add, new MemoryBudget(32 << 20, System::nanoTime), name -> StackScope.ALL);
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private Role role = Role.ADMIN;

@@ -10,8 +10,8 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.control.Control;
 import org.skep.protocol.Task;
-import org.skep.shell.budget.ResponseBudget;
-import org.skep.shell.budget.TableSize;
+import org.skep.shell.budget.MemoryBudget;
+import org.skep.shell.budget.OutputSize;
 import org.skep.shell.commands.LookupResult;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,7 +31,7 @@ public final class TaskListing {
     /** @param lookup returns the tasks for one reference */
     public Outcome print(
             Control control,
-            ResponseBudget budget,
+            MemoryBudget budget,
             List<String> references,
             Function<String, List<Task>> lookup,
             Instant now) {
@@ -48,7 +48,7 @@ public final class TaskListing {
         // The shell counts a table only while printing it, and sorting the rows also needs memory for each task.
         return found.outcome(budget.reserve(
                 tasks,
-                TableSize.of(tasks.size(), options),
+                OutputSize.ofTable(tasks.size()),
                 () -> table.print(tasks.stream().distinct().toList(), options)));
     }
 }

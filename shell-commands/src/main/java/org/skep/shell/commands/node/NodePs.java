@@ -14,7 +14,7 @@ import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.listing.TaskListing;
 import picocli.CommandLine.Command;
@@ -40,15 +40,15 @@ public final class NodePs implements ShellCommand {
     private TaskListing listing = new TaskListing();
 
     private final Control control;
-    private final ResponseBudget budget;
+    private final MemoryBudget budget;
     private final InstantSource clock;
 
     @Activate
-    public NodePs(@Reference Control control, @Reference ResponseBudget budget) {
+    public NodePs(@Reference Control control, @Reference MemoryBudget budget) {
         this(control, budget, InstantSource.system());
     }
 
-    NodePs(Control control, ResponseBudget budget, InstantSource clock) {
+    NodePs(Control control, MemoryBudget budget, InstantSource clock) {
         this.control = control;
         this.budget = budget;
         this.clock = clock;

@@ -1,6 +1,6 @@
 package org.skep.shell.commands.plugin;
 
-import java.io.ByteArrayOutputStream;
+import com.google.protobuf.ByteString;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -13,18 +13,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.skep.api.SkepException;
+import org.skep.api.util.RequestMemory;
 
 /** Downloads a file within limits on size and time. Follows no redirect from HTTPS to HTTP. */
 record JarDownload(URI url, int maxBytes, Duration timeout) {
 
     byte[] run() throws InterruptedException {
-        ByteArrayOutputStream content = new ByteArrayOutputStream();
-        CompletableFuture<Void> tooLarge = new CompletableFuture<>();
+        ByteString.Output content = ByteString.newOutput();
+        CompletableFuture<SkepException> refusal = new CompletableFuture<>();
+        RequestMemory memory = RequestMemory.current();
         Consumer<byte[]> append = chunk -> {
-            if (content.size() + chunk.length > maxBytes) {
-                tooLarge.complete(null);
-            } else {
-                content.writeBytes(chunk);
+            try {
+                if (content.size() + chunk.length > maxBytes) {
+                    throw failure("the file has more than " + maxBytes + " bytes");
+                }
+                // The buffer grows by half, and is copied into one array at the end.
+                memory.reserve(5L * chunk.length / 2);
+                content.write(chunk, 0, chunk.length);
+            } catch (SkepException e) {
+                refusal.complete(e);
             }
         };
         CompletableFuture<HttpResponse<Void>> response = HttpClient.newBuilder()
@@ -35,9 +42,9 @@ record JarDownload(URI url, int maxBytes, Duration timeout) {
                         HttpRequest.newBuilder(url).build(),
                         HttpResponse.BodyHandlers.ofByteArrayConsumer(chunk -> chunk.ifPresent(append)));
         try {
-            CompletableFuture.anyOf(response, tooLarge).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-            if (tooLarge.isDone()) {
-                throw failure("the file has more than " + maxBytes + " bytes");
+            CompletableFuture.anyOf(response, refusal).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            if (refusal.isDone()) {
+                throw refusal.get();
             }
             if (response.get().statusCode() == 401) {
                 throw failure(
@@ -47,7 +54,7 @@ record JarDownload(URI url, int maxBytes, Duration timeout) {
                 throw failure(
                         "the server responded with status " + response.get().statusCode());
             }
-            return content.toByteArray();
+            return content.toByteString().toByteArray();
         } catch (TimeoutException e) {
             throw failure("the download did not finish in " + timeout.toSeconds() + " s");
         } catch (ExecutionException e) {

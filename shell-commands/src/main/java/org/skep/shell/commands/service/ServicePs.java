@@ -16,7 +16,7 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.control.status.TakenPorts;
 import org.skep.protocol.Service;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.commands.completion.ServiceNames;
 import org.skep.shell.commands.listing.TaskListing;
 import picocli.CommandLine.Command;
@@ -42,15 +42,15 @@ public final class ServicePs implements ShellCommand {
     private TaskListing listing = new TaskListing();
 
     private final Control control;
-    private final ResponseBudget budget;
+    private final MemoryBudget budget;
     private final InstantSource clock;
 
     @Activate
-    public ServicePs(@Reference Control control, @Reference ResponseBudget budget) {
+    public ServicePs(@Reference Control control, @Reference MemoryBudget budget) {
         this(control, budget, InstantSource.system());
     }
 
-    ServicePs(Control control, ResponseBudget budget, InstantSource clock) {
+    ServicePs(Control control, MemoryBudget budget, InstantSource clock) {
         this.control = control;
         this.budget = budget;
         this.clock = clock;

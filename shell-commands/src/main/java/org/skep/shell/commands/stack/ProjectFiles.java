@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.file.IoReasons;
+import org.skep.api.util.RequestMemory;
 import org.skep.compose.ArchivedFiles;
 import org.skep.compose.LocalFiles;
 import org.skep.compose.Sources;
@@ -40,7 +41,7 @@ record ProjectFiles(String directory, Optional<byte[]> stdinComposeFile, Sources
             if (ArchivedFiles.isNext(in)) {
                 return new ProjectFiles("", Optional.empty(), archiveReader.read(in));
             }
-            byte[] file = in.readNBytes(MAX_STDIN_SIZE + 1);
+            byte[] file = RequestMemory.current().read(in, MAX_STDIN_SIZE + 1);
             if (file.length == 0) {
                 throw SkepException.user(
                         "NO_INPUT", "standard input is empty", "send a compose file, or a project with \"tar c .\"");

@@ -17,7 +17,7 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Task;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.commands.completion.StackNames;
 import org.skep.shell.commands.listing.TaskListing;
 import picocli.CommandLine.Command;
@@ -39,15 +39,15 @@ public final class StackPs implements ShellCommand {
     private TaskListing listing = new TaskListing();
 
     private final Control control;
-    private final ResponseBudget budget;
+    private final MemoryBudget budget;
     private final InstantSource clock;
 
     @Activate
-    public StackPs(@Reference Control control, @Reference ResponseBudget budget) {
+    public StackPs(@Reference Control control, @Reference MemoryBudget budget) {
         this(control, budget, InstantSource.system());
     }
 
-    StackPs(Control control, ResponseBudget budget, InstantSource clock) {
+    StackPs(Control control, MemoryBudget budget, InstantSource clock) {
         this.control = control;
         this.budget = budget;
         this.clock = clock;

@@ -34,7 +34,7 @@ import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.TaskList;
 import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.protocol.volume.VolumeMove;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeFeatures;
@@ -477,9 +477,9 @@ class NodeCommandsTest {
     @Test
     void listsTasksOfThisNodeByDefault() {
         control.tasks.add(Fakes.task(Fakes.service("web", 1), 1, 1, TaskState.RUNNING));
-        NodePs command = new NodePs(control, new ResponseBudget(), InstantSource.fixed(Fakes.NOW));
+        NodePs command = new NodePs(control, new MemoryBudget(), InstantSource.fixed(Fakes.NOW));
         assertThat(CommandRunner.print(CommandRunner.run(command, session))).contains("web.1");
-        NodePs other = new NodePs(control, new ResponseBudget(), InstantSource.fixed(Fakes.NOW));
+        NodePs other = new NodePs(control, new MemoryBudget(), InstantSource.fixed(Fakes.NOW));
         assertThat(CommandRunner.print(CommandRunner.run(other, session, "host2", "nope")))
                 .doesNotContain("web.1")
                 .endsWith("Error: no such node: nope");

@@ -23,7 +23,7 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.UpdateStatus;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeSession;
@@ -70,7 +70,7 @@ class ServiceListsTest {
 
     private String tasks(String... words) {
         return CommandRunner.print(
-                CommandRunner.run(new ServicePs(control, new ResponseBudget(), CLOCK), session, words));
+                CommandRunner.run(new ServicePs(control, new MemoryBudget(), CLOCK), session, words));
     }
 
     @Test
@@ -157,8 +157,7 @@ class ServiceListsTest {
 
     @Test
     void listsTasksDespiteUnknownService() {
-        Outcome outcome =
-                CommandRunner.run(new ServicePs(control, new ResponseBudget(), CLOCK), session, "web", "nope");
+        Outcome outcome = CommandRunner.run(new ServicePs(control, new MemoryBudget(), CLOCK), session, "web", "nope");
         assertThat(CommandRunner.print(outcome)).contains("web.10").endsWith("Error: no such service: nope");
         assertThat(tasks("nope")).isEqualTo("Error: no such service: nope");
     }

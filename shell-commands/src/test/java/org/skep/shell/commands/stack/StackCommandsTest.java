@@ -29,7 +29,7 @@ import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.volume.DataRow;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeFeatures;
@@ -299,10 +299,10 @@ class StackCommandsTest {
                 .contains("web")
                 .contains("1/1")
                 .doesNotContain("alone");
-        assertThat(printed(new StackPs(control, new ResponseBudget(), CLOCK), "shop"))
+        assertThat(printed(new StackPs(control, new MemoryBudget(), CLOCK), "shop"))
                 .contains("web.1")
                 .contains("Running");
-        assertThat(printed(new StackPs(control, new ResponseBudget(), CLOCK), "shelf"))
+        assertThat(printed(new StackPs(control, new MemoryBudget(), CLOCK), "shelf"))
                 .contains("nothing found in stack: shelf");
         assertThat(printed(new StackServices(control), "shelf")).isEmpty();
         assertThat(session.stderr()).contains("Nothing found in stack: shelf");

@@ -26,7 +26,7 @@ import org.skep.control.Control;
 import org.skep.control.access.Permission;
 import org.skep.control.plugin.ServiceOptions;
 import org.skep.images.SwarmImages;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.commands.completion.StrategyNames;
 import org.skep.shell.commands.network.ConfigNetworks;
 import org.skep.shell.feature.Features;
@@ -186,8 +186,8 @@ public abstract class CommandTable {
         if (type == MavenRepository.class) {
             return new MavenRepository(Optional.empty());
         }
-        if (type == ResponseBudget.class) {
-            return new ResponseBudget();
+        if (type == MemoryBudget.class) {
+            return new MemoryBudget();
         }
         if (type == StrategyNames.class) {
             return new StrategyNames();

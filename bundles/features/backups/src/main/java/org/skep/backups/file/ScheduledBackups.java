@@ -156,9 +156,7 @@ public final class ScheduledBackups implements NodeQueryHandler<ScheduledBackups
     /** A new swarm on the same host must not expire the backups of the swarm that was lost. */
     private static boolean isOfSwarm(Path file, String clusterId, Passphrase passphrase) {
         try {
-            return BackupFile.open(file.toString(), Files.readAllBytes(file), passphrase)
-                    .cluster()
-                    .getId()
+            return BackupFile.clusterId(file.toString(), Files.readAllBytes(file), passphrase)
                     .equals(clusterId);
         } catch (IOException | SkepException e) {
             LOG.info("Keeping {} and older backups, which may belong to another swarm: {}", file, e.getMessage());

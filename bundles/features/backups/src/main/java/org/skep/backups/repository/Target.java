@@ -13,6 +13,8 @@ import java.util.stream.Collectors;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.file.DirectoryTree;
+import org.skep.api.file.DurableFile;
+import org.skep.api.util.RequestMemory;
 import org.skep.api.util.Sha256;
 import org.skep.backups.state.Retention;
 import org.skep.protocol.DeletionRules;
@@ -158,10 +160,14 @@ public class Target {
     public BackupContent open(List<VolumeSnapshot> backups, String prefix) throws IOException, InterruptedException {
         String id = select(backups, prefix).getId();
         try (Scratch scratch = scratch()) {
-            byte[] file = Files.readAllBytes(
-                    download(id, scratch, List.of(STATE_FILE)).resolve(STATE_FILE));
+            byte[] file = read(download(id, scratch, List.of(STATE_FILE)).resolve(STATE_FILE));
             return new BackupContent(id, decrypt("backup " + DeletionRules.shortId(id), file));
         }
+    }
+
+    private static byte[] read(Path file) throws IOException {
+        RequestMemory.current().reserve(Files.size(file));
+        return Files.readAllBytes(file);
     }
 
     /** restic ignores a byte-order mark before the password, but the key of the state depends on the mark. */
@@ -170,6 +176,9 @@ public class Target {
         try {
             return BackupFile.open(name, file, passphrase(password));
         } catch (SkepException e) {
+            if (!e.code().equals("WRONG_PASSPHRASE")) {
+                throw e;
+            }
             return BackupFile.open(
                     name,
                     file,
@@ -250,7 +259,7 @@ public class Target {
     public String save(Scratch scratch, Backup backup, List<String> backupIds)
             throws IOException, InterruptedException {
         Path root = Files.createDirectories(scratch.path().resolve(ROOT));
-        Files.write(root.resolve(STATE_FILE), BackupFile.seal(backup, passphrase(stored.getPassword())));
+        DurableFile.write(root.resolve(STATE_FILE), BackupFile.seal(backup, passphrase(stored.getPassword())));
         return DeletionRules.shortId(
                 state().save(root, backup.cluster().getId(), backupIds, "").getSnapshotId());
     }

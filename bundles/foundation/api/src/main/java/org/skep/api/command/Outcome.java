@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.skep.api.SkepException;
+import org.skep.api.util.RequestMemory;
 
 /** The result of a command. The shell renders the result; commands do not print results. */
 public sealed interface Outcome {
@@ -71,11 +72,19 @@ public sealed interface Outcome {
         List<SkepException> failures = new ArrayList<>();
         for (T item : items) {
             try {
-                outcomes.add(action.apply(item));
+                Outcome outcome = action.apply(item);
+                if (outcome instanceof Text text) {
+                    // A string object takes about 48 bytes, and printing copies its characters.
+                    RequestMemory.current()
+                            .reserve(text.lines().stream()
+                                    .mapToLong(line -> 48 + 3L * line.length())
+                                    .sum());
+                }
+                outcomes.add(outcome);
             } catch (SkepException e) {
                 failures.add(e);
-                // Skip the remaining items after Ctrl-C.
-                if (Thread.currentThread().isInterrupted()) {
+                // Skip the remaining items after Ctrl-C, and if their output cannot fit.
+                if (Thread.currentThread().isInterrupted() || e.code().equals(RequestMemory.EXCEEDED)) {
                     break;
                 }
             }

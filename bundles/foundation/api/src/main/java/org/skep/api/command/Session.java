@@ -4,6 +4,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.Map;
 import java.util.Optional;
+import org.skep.api.file.FileContent;
 
 /** The context in which a command runs: the user, the standard streams and the terminal. */
 public interface Session {
@@ -68,6 +69,11 @@ public interface Session {
      */
     default void write(String file, byte[] content) {
         throw new UnsupportedOperationException("this session cannot write files");
+    }
+
+    /** Like {@link #write(String, byte[])}, for content that is too large for memory. */
+    default void write(String file, FileContent content) {
+        write(file, content.toByteArray());
     }
 
     /**

@@ -1,5 +1,5 @@
 /** The API for commands of the {@code swarm>} shell. Each command is one class, registered as a service. */
-@Version("0.6.0")
+@Version("0.7.0")
 @Export
 package org.skep.api.command;
 

@@ -1,8 +1,12 @@
 package org.skep.api.file;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -18,6 +22,7 @@ import java.util.Set;
  */
 public final class DurableFile {
 
+    private static final int BUFFER_BYTES = 64 << 10;
     private static final String TEMP_SUFFIX = ".new";
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -34,21 +39,28 @@ public final class DurableFile {
      *     failed: in that case the new file is in place, but may not survive a crash.
      */
     public static void write(Path file, ByteBuffer... content) throws IOException {
+        write(file, out -> {
+            WritableByteChannel channel = Channels.newChannel(out);
+            for (ByteBuffer part : content) {
+                channel.write(part.duplicate());
+            }
+        });
+    }
+
+    /** Like {@link #write(Path, ByteBuffer...)}, without holding the content in memory. */
+    public static void write(Path file, FileContent content) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + TEMP_SUFFIX);
         try {
             Files.deleteIfExists(temporary);
             Files.createFile(temporary, OWNER_ONLY);
             try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-                for (ByteBuffer part : content) {
-                    ByteBuffer remaining = part.duplicate();
-                    while (remaining.hasRemaining()) {
-                        channel.write(remaining);
-                    }
-                }
+                OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
+                content.writeTo(out);
+                out.flush();
                 channel.force(true);
             }
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             Files.deleteIfExists(temporary);
             throw e;
         }

@@ -1,5 +1,5 @@
 /** File utilities for drivers and Skep's own bundles: crash-safe writes, text input, tar and error messages. */
-@Version("0.4.0")
+@Version("0.7.0")
 @Export
 package org.skep.api.file;
 

@@ -11,6 +11,7 @@ import java.util.zip.ZipInputStream;
 import org.osgi.framework.Constants;
 import org.osgi.framework.Version;
 import org.skep.api.SkepException;
+import org.skep.api.util.RequestMemory;
 
 /**
  * A jar file with a bundle manifest.
@@ -55,7 +56,8 @@ record BundleFile(String file, String name, Version version, String summary, byt
             // Read to the end, to detect a truncated jar.
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 if (entry.getName().equalsIgnoreCase(JarFile.MANIFEST_NAME)) {
-                    manifest = new Manifest(new ByteArrayInputStream(zip.readAllBytes()));
+                    manifest = new Manifest(
+                            new ByteArrayInputStream(RequestMemory.current().read(zip, Integer.MAX_VALUE)));
                 }
             }
             if (manifest == null) {

@@ -1,30 +1,36 @@
 package org.skep.store.backup;
 
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.DigestOutputStream;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
+import javax.crypto.CipherOutputStream;
 import javax.crypto.spec.GCMParameterSpec;
 import org.skep.api.SkepException;
+import org.skep.api.file.FileContent;
+import org.skep.api.util.RequestMemory;
 import org.skep.api.util.Sha256;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Times;
 import org.skep.protocol.store.BackupHeader;
 import org.skep.protocol.store.ObjectChange;
+import org.skep.protocol.value.ByteSize;
+import org.skep.store.HeapCost;
 import org.skep.store.View;
 import org.skep.store.internal.StoreState;
 import org.skep.store.migration.StateMigration;
@@ -44,7 +50,7 @@ import org.skep.store.migration.StateMigration;
  */
 public final class BackupFile {
 
-    /** The maximum file size in bytes. The daemon holds the whole file in memory. */
+    /** The maximum file size in bytes. A restore holds the whole file in memory. */
     public static final int LARGEST = 64 << 20;
 
     private static final byte[] MAGIC = "SKEPBKUP".getBytes(StandardCharsets.US_ASCII);
@@ -56,21 +62,27 @@ public final class BackupFile {
     private static final int HEADER_BYTES = MAGIC.length + 1 + Integer.BYTES + SALT_BYTES + NONCE_BYTES;
     private static final int TAG_BITS = 128;
     private static final int DIGEST_BYTES = 32;
+    private static final int BUFFER_BYTES = 16 << 10;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private BackupFile() {}
 
     /** Returns the content of an encrypted backup file. */
-    public static byte[] seal(Backup backup, Passphrase passphrase) {
+    public static FileContent seal(Backup backup, Passphrase passphrase) {
         return seal(backup, passphrase, ITERATIONS);
     }
 
     /** Like {@link #seal}, without the slow key derivation, for a passphrase of 256 random bits. */
-    public static byte[] sealWithRandomKey(Backup backup, Passphrase passphrase) {
+    public static FileContent sealWithRandomKey(Backup backup, Passphrase passphrase) {
         return seal(backup, passphrase, 1);
     }
 
-    private static byte[] seal(Backup backup, Passphrase passphrase, int iterations) {
+    private static FileContent seal(Backup backup, Passphrase passphrase, int iterations) {
+        return out -> write(backup, passphrase, iterations, out);
+    }
+
+    private static void write(Backup backup, Passphrase passphrase, int iterations, OutputStream out)
+            throws IOException {
         byte[] salt = random(SALT_BYTES);
         byte[] nonce = random(NONCE_BYTES);
         byte[] header = ByteBuffer.allocate(HEADER_BYTES)
@@ -84,18 +96,11 @@ public final class BackupFile {
             Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
             cipher.init(Cipher.ENCRYPT_MODE, passphrase.key(salt, iterations), new GCMParameterSpec(TAG_BITS, nonce));
             cipher.updateAAD(header);
-            byte[] ciphertext = cipher.doFinal(serialize(backup));
-            if (ciphertext.length > LARGEST - HEADER_BYTES - DIGEST_BYTES) {
-                throw SkepException.resource(
-                        "TOO_LARGE",
-                        "the backup would have " + ciphertext.length + " bytes; at most " + LARGEST
-                                + " can be restored",
-                        "",
-                        null);
-            }
-            ByteBuffer file = ByteBuffer.allocate(HEADER_BYTES + ciphertext.length + DIGEST_BYTES);
-            file.put(header).put(ciphertext);
-            return file.put(digest(file.array())).array();
+            MessageDigest digest = Sha256.newDigest();
+            OutputStream file = new DigestOutputStream(new LimitedOutput(out), digest);
+            file.write(header);
+            serialize(backup, new CipherOutputStream(file, cipher));
+            out.write(digest.digest());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
@@ -107,6 +112,15 @@ public final class BackupFile {
      *     {@code WRONG_PASSPHRASE}
      */
     public static Backup open(String name, byte[] file, Passphrase passphrase) {
+        return open(name, file, passphrase, /* onlyCluster= */ false);
+    }
+
+    /** Like {@link #open}, without the memory for a second copy of the state. */
+    public static String clusterId(String name, byte[] file, Passphrase passphrase) {
+        return open(name, file, passphrase, /* onlyCluster= */ true).cluster().getId();
+    }
+
+    private static Backup open(String name, byte[] file, Passphrase passphrase, boolean onlyCluster) {
         if (file.length < MAGIC.length || !Arrays.equals(file, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
             throw SkepException.user(
                     "NOT_A_BACKUP", name + " is not a swarm backup", "create a backup with \"swarm backup\"");
@@ -127,11 +141,12 @@ public final class BackupFile {
         if (iterations < 1 || iterations > MAX_ITERATIONS) {
             throw damaged(name);
         }
+        RequestMemory.current().reserve(file.length);
         try {
             Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
             cipher.init(Cipher.DECRYPT_MODE, passphrase.key(salt, iterations), new GCMParameterSpec(TAG_BITS, nonce));
             cipher.updateAAD(file, 0, HEADER_BYTES);
-            Backup backup = deserialize(cipher.doFinal(file, HEADER_BYTES, digestOffset - HEADER_BYTES));
+            Backup backup = deserialize(cipher.doFinal(file, HEADER_BYTES, digestOffset - HEADER_BYTES), onlyCluster);
             // Reject a backup with a newer feature level. A swarm's feature level never decreases, so no node of this
             // Skep version could become a manager of the restored swarm.
             if (backup.objects()
@@ -147,6 +162,8 @@ public final class BackupFile {
             throw damaged(name);
         } catch (IllegalArgumentException e) {
             throw tooNew(name);
+        } finally {
+            RequestMemory.current().release(file.length);
         }
     }
 
@@ -159,32 +176,60 @@ public final class BackupFile {
         return cluster.getFeatureLevel() > FeatureLevel.KNOWN;
     }
 
-    private static byte[] serialize(Backup backup) {
-        List<ObjectChange> objects = Inventory.of(backup.objects()).toList();
-        ByteArrayOutputStream content = new ByteArrayOutputStream();
-        try (OutputStream out = new GZIPOutputStream(content)) {
+    private static void serialize(Backup backup, OutputStream content) throws IOException {
+        try (OutputStream out = new GZIPOutputStream(content, BUFFER_BYTES)) {
             BackupHeader.newBuilder()
                     .setMadeAt(Times.timestamp(backup.madeAt()))
                     .setMadeBy(backup.madeBy())
                     .setVersion(backup.version())
-                    .setObjects(objects.size())
+                    .setObjects(Inventory.of(backup.objects()).count())
                     .build()
                     .writeDelimitedTo(out);
-            for (ObjectChange object : objects) {
-                object.writeDelimitedTo(out);
+            for (Iterator<ObjectChange> objects = Inventory.of(backup.objects()).iterator(); objects.hasNext(); ) {
+                objects.next().writeDelimitedTo(out);
             }
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
         }
-        return content.toByteArray();
     }
 
-    private static Backup deserialize(byte[] content) throws IOException {
+    /** Refuses a file that could not be restored, and leaves the stream open. */
+    private static final class LimitedOutput extends OutputStream {
+        private final OutputStream out;
+        private long size = DIGEST_BYTES;
+
+        LimitedOutput(OutputStream out) {
+            this.out = out;
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            size += length;
+            if (size > LARGEST) {
+                throw SkepException.resource(
+                        "TOO_LARGE",
+                        "the backup has more than " + ByteSize.print(LARGEST) + ", and could not be restored",
+                        "remove large configs and secrets",
+                        null);
+            }
+            out.write(bytes, offset, length);
+        }
+    }
+
+    private static Backup deserialize(byte[] content, boolean onlyCluster) throws IOException {
         try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(content))) {
             BackupHeader header = BackupHeader.parseDelimitedFrom(in);
             List<ObjectChange> objects = new ArrayList<>();
             for (long i = 0; i < header.getObjects(); i++) {
-                objects.add(Inventory.compact(ObjectChange.parseDelimitedFrom(in)));
+                ObjectChange object = ObjectChange.parseDelimitedFrom(in);
+                if (!onlyCluster || object.hasCluster()) {
+                    // Requests may use half of the unused capacity, so a state that fits in this manager opens.
+                    RequestMemory.current().reserve(HeapCost.of(Inventory.object(object)) / 2);
+                    objects.add(Inventory.compact(object));
+                }
             }
             return Backup.of(Times.instant(header.getMadeAt()), header.getMadeBy(), header.getVersion(), objects);
         }

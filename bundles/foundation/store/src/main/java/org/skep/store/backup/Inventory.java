@@ -1,8 +1,10 @@
 package org.skep.store.backup;
 
+import com.google.protobuf.Message;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.store.StoredLog;
@@ -52,5 +54,14 @@ public final class Inventory {
     /** @throws IllegalArgumentException if an object has a kind that this version does not support */
     public static View view(Iterable<ObjectChange> createChanges) {
         return StoreState.of(createChanges);
+    }
+
+    static Message object(ObjectChange createChange) {
+        return StoreState.unwrap(createChange);
+    }
+
+    /** Returns the view's object that is equal to the message, so that a copy of the object can be dropped. */
+    public static Optional<Message> findEqual(View view, Message message) {
+        return ((StoreState) view).findEqual(message);
     }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.skep.protocol.Cluster;
@@ -193,5 +194,10 @@ final class KindDescriptors {
             }
         }
         return List.copyOf(Arrays.asList(descriptors));
+    }
+
+    /** Returns nothing if the message is not an object of the cluster. */
+    static Optional<KindDescriptor<?>> find(Message message) {
+        return Optional.ofNullable(BY_TYPE.get(message.getClass()));
     }
 }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.skep.protocol.Meta;
@@ -79,6 +80,16 @@ public record StoreState(long index, long base, String proposer, long sequence, 
     /** Returns a transaction that is never committed, for dry runs. */
     public Transaction copy() {
         return new PendingTransaction(tables, index + 1, Times.timestamp(Instant.now()));
+    }
+
+    public static Message unwrap(ObjectChange change) {
+        return KindDescriptors.of(change).unwrap().apply(change);
+    }
+
+    public Optional<Message> findEqual(Message message) {
+        return KindDescriptors.find(message)
+                .map(descriptor -> tables.find(descriptor.kind(), descriptor.idOf(message)))
+                .filter(message::equals);
     }
 
     static TransactionHeader header(byte[] entry) throws InvalidProtocolBufferException {

@@ -39,7 +39,7 @@ class BackupFileTest {
                             .build()));
 
     /** Created once, because key derivation is slow. */
-    private static final byte[] FILE = BackupFile.seal(BACKUP, PASSPHRASE);
+    private static final byte[] FILE = BackupFile.seal(BACKUP, PASSPHRASE).toByteArray();
 
     private void assertRefused(String line, byte[] bytes) {
         assertThatThrownBy(() -> BackupFile.open("b", bytes, PASSPHRASE))
@@ -97,7 +97,7 @@ class BackupFileTest {
                 List.of(ObjectChange.newBuilder().setCluster(cluster).build()));
         assertRefused(
                 "b was made by a later version of Skep (open it with that version)",
-                BackupFile.seal(above, PASSPHRASE));
+                BackupFile.seal(above, PASSPHRASE).toByteArray());
     }
 
     /** Made by the first version that wrote the format: a service with its network and its secret. */

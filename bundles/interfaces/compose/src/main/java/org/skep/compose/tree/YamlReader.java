@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.skep.api.file.TextException;
 import org.skep.api.file.TextLines;
+import org.skep.api.util.RequestMemory;
 import org.skep.compose.tree.YamlNode.Field;
 import org.skep.compose.tree.YamlNode.Mapping;
 import org.skep.compose.tree.YamlNode.Scalar;
@@ -40,6 +41,13 @@ public final class YamlReader {
     private static final int MIN_BUFFER_SIZE = 1024;
     private static final int MAX_DEPTH = 100;
     private static final int MAX_VALUES = 500_000;
+
+    /** The memory of a value in the tree and in the trees that are derived from that tree. */
+    private static final int VALUE_BYTES = 400;
+
+    /** The decoded text, the parser's buffers for a long line, and the values. */
+    private static final int BYTES_PER_FILE_BYTE = 12;
+
     private static final String MERGE_KEY = "<<";
 
     private final SourceOrigin origin;
@@ -87,6 +95,7 @@ public final class YamlReader {
                     new SourcePosition(origin, 0, 0), "the file is larger than " + (MAX_FILE_SIZE >> 20) + " MiB");
             return List.of();
         }
+        RequestMemory.current().reserve((long) BYTES_PER_FILE_BYTE * content.length);
         try {
             return parse(origin, new String(TextLines.joined(content), StandardCharsets.UTF_8), problems);
         } catch (TextException e) {
@@ -165,6 +174,7 @@ public final class YamlReader {
         if (valueCount > MAX_VALUES) {
             throw new InvalidYamlException(at, "the file has more than " + MAX_VALUES + " values, including aliases");
         }
+        RequestMemory.current().reserve((long) VALUE_BYTES * count);
     }
 
     private YamlNode readCollection(CollectionStartEvent event, SourcePosition at) {

@@ -52,7 +52,7 @@ import org.skep.docker.api.swarm.VolumeEndpoints;
 import org.skep.http.Exchange;
 import org.skep.http.HttpHandler;
 import org.skep.protocol.AssignedNetworks;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,6 +80,7 @@ public final class DockerApi implements HttpHandler {
     private final ApiRouter routes = new ApiRouter();
     private final LocalEngineClient engine = new LocalEngineClient(this::engineOfCaller);
     private final Control control;
+    private final MemoryBudget budget;
     private final Map<String, String> headers;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
@@ -105,8 +106,9 @@ public final class DockerApi implements HttpHandler {
             @Reference Control control,
             @Reference SwarmLifecycle swarm,
             @Reference NodeConfig config,
-            @Reference ResponseBudget budget) {
+            @Reference MemoryBudget budget) {
         this.control = control;
+        this.budget = budget;
         headers = Map.of(
                 "Api-Version",
                 ApiVersion.NEWEST.toString(),
@@ -150,11 +152,7 @@ public final class DockerApi implements HttpHandler {
     }
 
     DockerApi(
-            Control control,
-            SwarmLifecycle swarm,
-            NodeConfig config,
-            ResponseBudget budget,
-            EngineAccess engineAccess) {
+            Control control, SwarmLifecycle swarm, NodeConfig config, MemoryBudget budget, EngineAccess engineAccess) {
         this(control, swarm, config, budget);
         this.engineAccess = engineAccess;
     }
@@ -172,7 +170,7 @@ public final class DockerApi implements HttpHandler {
     @Override
     public void handle(Exchange exchange) throws IOException {
         DefaultHeadersExchange wrapped = new DefaultHeadersExchange(exchange, headers);
-        try {
+        try (MemoryBudget.Reservation memory = budget.open()) {
             wrapped.principal().<Void, IOException>run(() -> {
                 wrapped.limitTo(control.scope());
                 dispatch(wrapped);

@@ -45,7 +45,7 @@ import org.skep.protocol.control.Invitation;
 import org.skep.protocol.control.TaskCounts;
 import org.skep.protocol.control.TaskList;
 import org.skep.protocol.volume.DataRow;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 
 class DockerApiTest {
 
@@ -54,7 +54,7 @@ class DockerApiTest {
     private final List<Service> services = new ArrayList<>(List.of(service("web"), service("db")));
     private final List<String> proxied = new ArrayList<>();
     private final List<DataRow> dataRows = new ArrayList<>();
-    private final DockerApi api = new DockerApi(control(), swarm(), config(), new ResponseBudget(), engine());
+    private final DockerApi api = new DockerApi(control(), swarm(), config(), new MemoryBudget(), engine());
 
     @AfterEach
     void close() {

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.skep.api.SkepException;
+import org.skep.api.util.RequestMemory;
 import org.skep.protocol.value.ValueException;
 
 /** Parses untrusted JSON, with limits on size and nesting. */
@@ -19,6 +20,12 @@ public final class JsonReader {
     private static final int MAX_DEPTH = 64;
     private static final int MAX_TOKENS = 500_000;
     private static final int MAX_NUMBER_LENGTH = 40;
+
+    /** The memory of a value, and of the part of a request that is built from the value. */
+    private static final int VALUE_BYTES = 256;
+
+    /** The parser's buffer, the string, and the copies in a request and its log entry. */
+    private static final int BYTES_PER_TEXT_BYTE = 6;
 
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
@@ -47,6 +54,7 @@ public final class JsonReader {
 
     /** Parses a single JSON value. The caller must have limited the size of the text. */
     public static JsonValue read(byte[] text) {
+        RequestMemory.current().reserve((long) BYTES_PER_TEXT_BYTE * text.length);
         try (JsonParser parser = FACTORY.createParser(text)) {
             if (parser.nextToken() == null) {
                 throw invalid("the input is empty");
@@ -64,6 +72,7 @@ public final class JsonReader {
     }
 
     private static Object value(JsonParser parser) throws IOException {
+        RequestMemory.current().reserve(VALUE_BYTES);
         return switch (parser.currentToken()) {
             case START_OBJECT -> object(parser);
             case START_ARRAY -> list(parser);

@@ -4,32 +4,25 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.skep.api.SkepException;
+import org.skep.api.util.RequestMemory;
 
-/** Buffers lines for a filter. The size is limited, because the buffer uses the daemon's memory. */
+/** Buffers lines for a filter. Any thread may add the lines, so the memory is that of the thread that creates the buffer. */
 final class LineBuffer {
 
-    private static final int MAX_MEGABYTES = 32;
-    /** Estimated bytes per line in addition to its text. */
-    private static final int OVERHEAD = 64;
+    /** Estimated bytes per line in addition to its text, including a sort key. */
+    private static final int OVERHEAD = 160;
 
     private final Deque<String> lines = new ArrayDeque<>();
-    private long size;
+    private final RequestMemory memory = RequestMemory.current();
 
     void add(String line) {
-        size += size(line);
-        if (size > MAX_MEGABYTES << 20) {
-            throw SkepException.user(
-                    "TOO_MANY_LINES",
-                    "the input exceeds the " + MAX_MEGABYTES + " MB that a filter can hold",
-                    "select fewer lines first, for example with grep");
-        }
+        memory.reserve(size(line));
         lines.addLast(line);
     }
 
     String removeFirst() {
         String first = lines.removeFirst();
-        size -= size(first);
+        memory.release(size(first));
         return first;
     }
 
@@ -49,6 +42,6 @@ final class LineBuffer {
     }
 
     private static int size(String line) {
-        return line.length() + OVERHEAD;
+        return 2 * line.length() + OVERHEAD;
     }
 }

@@ -4,11 +4,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Optional;
+import org.skep.api.util.RequestMemory;
 
 /** Reads the commands of a batch file, each with its continuation lines and here-documents. */
 public final class BatchReader {
 
+    /** The lines of a command, its text, and its parsed form. */
+    private static final int BYTES_PER_CHARACTER = 12;
+
     private final LineInput lines;
+    private int longestCommand;
     private int lineNumber;
     private int commandLength;
 
@@ -56,6 +61,10 @@ public final class BatchReader {
                 throw ShellLine.syntaxError(
                         "the command or the here-document of line " + start + " is too long",
                         "at most " + HereDocument.MAX_LENGTH + " characters are accepted");
+            }
+            if (commandLength > longestCommand) {
+                RequestMemory.current().reserve((long) BYTES_PER_CHARACTER * (commandLength - longestCommand));
+                longestCommand = commandLength;
             }
             return line;
         } catch (IOException e) {

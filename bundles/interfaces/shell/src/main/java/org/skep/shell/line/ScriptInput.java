@@ -13,6 +13,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import org.skep.api.util.RequestMemory;
 import org.skep.api.util.Threads;
 
 /**
@@ -55,6 +56,8 @@ public final class ScriptInput extends InputStream {
                 break;
             }
             chunk = next.get();
+            // The buffer doubles its size, and is then copied.
+            RequestMemory.current().reserve(3L * chunk.length);
             content.writeBytes(chunk);
             if (chunk.length >= MIN_FILE_CHUNK_BYTES) {
                 deadline = System.nanoTime() + MAX_PAUSE.toNanos();

@@ -15,8 +15,9 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Abbreviated;
 import org.skep.api.command.Column;
 import org.skep.api.command.Outcome;
-import org.skep.shell.budget.ResponseBudget;
-import org.skep.shell.budget.TableSize;
+import org.skep.api.util.RequestMemory;
+import org.skep.shell.budget.MemoryBudget;
+import org.skep.shell.budget.OutputSize;
 import org.skep.shell.line.PastedTextCheck;
 import org.skep.shell.session.ShellSession;
 import org.skep.template.Fields;
@@ -29,9 +30,12 @@ public final class OutcomeRenderer {
 
     private static final String TABLE = "table";
 
-    private final ResponseBudget budget;
+    /** The YAML writer's nodes and text, relative to the tree that it prints. */
+    private static final int YAML_FACTOR = 3;
 
-    public OutcomeRenderer(ResponseBudget budget) {
+    private final MemoryBudget budget;
+
+    public OutcomeRenderer(MemoryBudget budget) {
         this.budget = budget;
     }
 
@@ -46,7 +50,7 @@ public final class OutcomeRenderer {
             return 0;
         }
         if (outcome instanceof Outcome.Table<?> table) {
-            return budget.reserve(table, TableSize.of(table.rows().size(), table.options()), () -> {
+            return budget.reserve(table, OutputSize.ofTable(table.rows().size()), () -> {
                 printTable(table, session);
                 return 0;
             });
@@ -56,7 +60,7 @@ public final class OutcomeRenderer {
             return 0;
         }
         if (outcome instanceof Outcome.Document document) {
-            out.print(YamlWriter.dump(document.content()));
+            printYaml(document.content(), out);
             return 0;
         }
         if (outcome instanceof Outcome.Several several) {
@@ -139,9 +143,7 @@ public final class OutcomeRenderer {
         } else if (format.equals("json")) {
             printLines(out, table.rows().stream().map(row -> Json.compact(fields(table, row, true))));
         } else if (format.equals("yaml")) {
-            List<Map<String, Object>> all =
-                    table.rows().stream().map(row -> fields(table, row, true)).toList();
-            out.print(YamlWriter.dump(all));
+            printYamlList(table.rows(), row -> fields(table, row, true), out);
         } else if (format.startsWith(TABLE + " ")) {
             printTemplateTable(table, format.substring(TABLE.length()).strip(), out);
         } else {
@@ -166,13 +168,15 @@ public final class OutcomeRenderer {
         List<String> lines = new ArrayList<>();
         lines.add(shown.stream().map(Column::header).collect(Collectors.joining("\t")));
         for (T row : table.rows()) {
-            lines.add(shown.stream()
-                    .map(column -> column.value().apply(row))
-                    .map(value -> toCell(
-                            session.screen().isPresent() && value instanceof Abbreviated text
-                                    ? text.complete()
-                                    : value))
-                    .collect(Collectors.joining("\t")));
+            addRow(
+                    lines,
+                    shown.stream()
+                            .map(column -> column.value().apply(row))
+                            .map(value -> toCell(
+                                    session.screen().isPresent() && value instanceof Abbreviated text
+                                            ? text.complete()
+                                            : value))
+                            .collect(Collectors.joining("\t")));
         }
         printLines(
                 session.out(),
@@ -188,7 +192,7 @@ public final class OutcomeRenderer {
         table.columns().forEach(column -> headers.put(column.field(), new Heading(column.header())));
         List<String> lines = new ArrayList<>();
         lines.add(template.render(Fields.of(headers)));
-        table.rows().forEach(row -> lines.add(template.render(Fields.of(fields(table, row, false)))));
+        table.rows().forEach(row -> addRow(lines, template.render(Fields.of(fields(table, row, false)))));
         printLines(out, TableLayout.align(lines));
     }
 
@@ -236,15 +240,39 @@ public final class OutcomeRenderer {
     private static void printObjects(Outcome.Objects objects, PrintStream out) {
         String format = objects.format();
         if (format.isEmpty()) {
-            println(out, Json.pretty(objects.objects()));
+            Json.printPretty(objects.objects(), out);
+            println(out, "");
         } else if (format.equals("json")) {
-            println(out, Json.compact(objects.objects()));
+            Json.printCompact(objects.objects(), out);
+            println(out, "");
         } else if (format.equals("yaml")) {
-            out.print(YamlWriter.dump(objects.objects()));
+            printYamlList(objects.objects(), Function.identity(), out);
         } else {
             Template template = Template.parse(Template.unescape(format));
             objects.objects().forEach(object -> println(out, template.render(object)));
         }
+    }
+
+    private static void addRow(List<String> lines, String row) {
+        RequestMemory.current().reserve(OutputSize.ofLongRow(row));
+        lines.add(row);
+    }
+
+    /** Prints the items separately, because the YAML writer builds a tree of all its values. */
+    private static <T> void printYamlList(List<T> items, Function<T, ?> toTree, PrintStream out) {
+        if (items.isEmpty()) {
+            printYaml(items, out);
+        }
+        items.stream()
+                .takeWhile(item -> !Thread.currentThread().isInterrupted())
+                .forEachOrdered(item -> printYaml(List.of(toTree.apply(item)), out));
+    }
+
+    private static void printYaml(Object tree, PrintStream out) {
+        long bytes = YAML_FACTOR * OutputSize.ofTree(tree);
+        RequestMemory.current().reserve(bytes);
+        out.print(YamlWriter.dump(tree));
+        RequestMemory.current().release(bytes);
     }
 
     /** Stops at an interrupt, which a PrintStream does not report. */

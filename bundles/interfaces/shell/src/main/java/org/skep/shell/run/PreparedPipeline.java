@@ -43,6 +43,10 @@ final class PreparedPipeline implements AutoCloseable {
         return stages.stream().map(PreparedStage::recorded).collect(Collectors.joining(" | "));
     }
 
+    boolean hasFilters() {
+        return stages.stream().anyMatch(stage -> stage.command() instanceof PipeFilter);
+    }
+
     private Plan plan(Pipeline pipeline, ShellSession session) {
         // "... | grep --help" prints grep's help, but "service create --help | grep env" filters the help text.
         Optional<PreparedStage> helpRequest = stages.stream()

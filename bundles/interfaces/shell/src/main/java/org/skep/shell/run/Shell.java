@@ -12,13 +12,14 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.SkepException;
+import org.skep.api.command.Outcome;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScope;
 import org.skep.api.command.StatusSource;
 import org.skep.api.command.StillRunning;
 import org.skep.shell.audit.Audit;
 import org.skep.shell.audit.AuditEvent;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.builtin.Builtin;
 import org.skep.shell.builtin.Builtins;
 import org.skep.shell.builtin.EchoBuiltin;
@@ -58,6 +59,7 @@ public final class Shell implements Interpreter {
     private final Audit audit;
     private final UserScopes scopes;
     private final List<CommandEntry> builtins = Builtins.all();
+    private final MemoryBudget budget;
     private final OutcomeRenderer renderer;
 
     private volatile CachedIndex cachedIndex = new CachedIndex(List.of(), new CommandIndex(builtins));
@@ -72,11 +74,12 @@ public final class Shell implements Interpreter {
     public Shell(
             @Reference CommandProvider commands,
             @Reference Audit audit,
-            @Reference ResponseBudget budget,
+            @Reference MemoryBudget budget,
             @Reference UserScopes scopes) {
         this.commands = commands;
         this.audit = audit;
         this.scopes = scopes;
+        this.budget = budget;
         renderer = new OutcomeRenderer(budget);
     }
 
@@ -190,21 +193,34 @@ public final class Shell implements Interpreter {
 
     private int runPipeline(Pipeline pipeline, ShellSession session, Consumer<String> recorded)
             throws InterruptedException {
-        try (PreparedPipeline prepared = prepare(pipeline, session)) {
+        // This reservation is for the filters and the flags. The command has its own reservation.
+        try (MemoryBudget.Reservation memory = budget.open();
+                PreparedPipeline prepared = prepare(pipeline, session)) {
             recorded.accept(prepared.recorded());
+            if (prepared.hasFilters()) {
+                memory.startOutput();
+            }
             return prepared.run(pipeline, session, this::execute);
         }
     }
 
     private int execute(PreparedStage stage, ShellSession session) throws InterruptedException {
-        if (stage.command() instanceof ShellCommand shellCommand) {
+        try (MemoryBudget.Reservation memory = budget.open()) {
+            if (stage.command() instanceof Builtin builtin) {
+                return builtin.run(session, this);
+            }
             HintedCommand hinted = new HintedCommand(stage.suggestions(), errorHints, session);
-            int status = BundleCall.run(shellCommand, running -> renderer.render(hinted.run(running), session));
+            int status = BundleCall.run((ShellCommand) stage.command(), running -> {
+                Outcome outcome = hinted.run(running);
+                if (!(outcome instanceof Outcome.Live)) {
+                    memory.startOutput();
+                }
+                return renderer.render(outcome, session);
+            });
             session.takeWrittenFiles()
                     .forEach(file -> fileListeners.forEach(listener -> listener.afterWrite(file, session)));
             return status;
         }
-        return ((Builtin) stage.command()).run(session, this);
     }
 
     private PreparedPipeline prepare(Pipeline pipeline, ShellSession session) {

@@ -13,6 +13,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.api.file.DurableFile;
+import org.skep.api.file.FileContent;
 import org.skep.api.file.IoReasons;
 import org.skep.api.file.NamedFile;
 import org.skep.control.access.Permission;
@@ -36,7 +37,7 @@ public record HostFiles(Role role, Optional<String> workingDirectory) {
         }
     }
 
-    Path write(String file, byte[] content) {
+    Path write(String file, FileContent content) {
         requireAccess("writing", "use '-' as the file name to write to standard output");
         Path path = resolve(file);
         try {

@@ -19,7 +19,9 @@ import java.util.function.Supplier;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
+import org.skep.api.file.FileContent;
 import org.skep.api.file.IoReasons;
+import org.skep.api.util.RequestMemory;
 import org.skep.control.access.Principal;
 import org.skep.shell.audit.Audit;
 import org.skep.shell.audit.AuditEvent;
@@ -300,7 +302,7 @@ public final class ShellSession implements LoginSession {
     private byte[] read(String file, int limit, boolean hidden) {
         String name = file.equals("-") ? "standard input" : file;
         try (InputStream stream = open(file, hidden)) {
-            byte[] content = stream.readNBytes(limit + 1);
+            byte[] content = RequestMemory.current().read(stream, limit + 1);
             if (content.length > limit) {
                 throw SkepException.user(
                         "FILE_TOO_LARGE", name + " is too large", "at most " + limit + " bytes are accepted");
@@ -337,6 +339,11 @@ public final class ShellSession implements LoginSession {
 
     @Override
     public void write(String file, byte[] content) {
+        write(file, stream -> stream.write(content));
+    }
+
+    @Override
+    public void write(String file, FileContent content) {
         if (!file.equals("-")) {
             state.writtenFiles.add(files().write(file, content));
             return;
@@ -347,7 +354,11 @@ public final class ShellSession implements LoginSession {
                     "refusing to write binary data to a terminal",
                     "specify a file, or pipe the output");
         }
-        out.writeBytes(content);
+        try {
+            content.writeTo(out);
+        } catch (IOException e) {
+            throw SkepException.external("OUTPUT_FAILED", "cannot write standard output: " + IoReasons.of(e), "", e);
+        }
         out.flush();
     }
 

@@ -22,7 +22,7 @@ import org.skep.api.command.StackScope;
 import org.skep.api.node.NodeConfig;
 import org.skep.shell.FakeCommands;
 import org.skep.shell.audit.AuditLog;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.run.Shell;
 
 /** Tests the protocol of the local socket. */
@@ -59,7 +59,7 @@ class UnixSocketServerTest {
                 NodeConfig.LogLevel.INFO);
         AuditLog audit = new AuditLog(config);
         return new UnixSocketServer(
-                config, new Shell(commands, audit, new ResponseBudget(), name -> StackScope.ALL), audit);
+                config, new Shell(commands, audit, new MemoryBudget(), name -> StackScope.ALL), audit);
     }
 
     private Path socket() {

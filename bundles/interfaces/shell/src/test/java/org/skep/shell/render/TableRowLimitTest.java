@@ -13,12 +13,12 @@ import org.skep.api.command.Column;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.shell.TestSession;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 
 class TableRowLimitTest {
 
     private long nanos;
-    private final OutcomeRenderer renderer = new OutcomeRenderer(new ResponseBudget(1 << 20, () -> nanos));
+    private final OutcomeRenderer renderer = new OutcomeRenderer(new MemoryBudget(1 << 20, () -> nanos));
 
     /**
      * Prints a table, and returns the number of lines.
@@ -63,7 +63,7 @@ class TableRowLimitTest {
                     throw new AssertionError("a row was formatted");
                 }))
                 .isInstanceOf(SkepException.class)
-                .hasMessageContaining("the list is too large");
+                .hasMessageContaining("is too large for this node");
     }
 
     @Test

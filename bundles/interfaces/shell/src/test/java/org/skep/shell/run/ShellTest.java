@@ -287,12 +287,11 @@ class ShellTest {
     @ValueSource(strings = {"sort", "tail -n 1000000", "head -n -1000000", "grep -B 1000000 x"})
     void limitsFilterMemory(String filter) throws InterruptedException {
         byte[] input = ("y".repeat(1023) + "\n").repeat(33 << 10).getBytes(StandardCharsets.UTF_8);
-        assertThat(session.run(filter, input))
-                .isEqualTo(
-                        result(
-                                1,
-                                "",
-                                "Error: the input exceeds the 32 MB that a filter can hold (select fewer lines first, for example with grep)\n"));
+        var result = session.run(filter, input);
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.out()).isEmpty();
+        assertThat(result.err()).contains("needs more than the 32MiB that the heap of");
     }
 
     @Test

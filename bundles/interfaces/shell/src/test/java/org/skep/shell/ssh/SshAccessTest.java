@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.skep.api.command.Role;
 import org.skep.api.command.StackScope;
 import org.skep.api.node.NodeConfig;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.keys.KeyFiles;
 import org.skep.shell.run.Shell;
 import org.skep.shell.users.NodeUsers;
@@ -260,7 +260,7 @@ class SshAccessTest extends SshServerSetup {
             new SshServerComponent(
                             config,
                             failures::add,
-                            new Shell(commands, audit, new ResponseBudget(), name -> StackScope.ALL),
+                            new Shell(commands, audit, new MemoryBudget(), name -> StackScope.ALL),
                             new NodeUsers(users),
                             audit)
                     .close();
@@ -279,7 +279,7 @@ class SshAccessTest extends SshServerSetup {
         server = new SshServerComponent(
                 config(0),
                 failures::add,
-                new Shell(commands, audit, new ResponseBudget(), name -> StackScope.ALL),
+                new Shell(commands, audit, new MemoryBudget(), name -> StackScope.ALL),
                 new NodeUsers(users),
                 audit);
         assertThat(failures).isEmpty();

@@ -30,7 +30,7 @@ import org.skep.api.node.NodeConfig;
 import org.skep.shell.FakeCommands;
 import org.skep.shell.audit.AuditEvent;
 import org.skep.shell.audit.AuditLog;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.keys.KeyFiles;
 import org.skep.shell.run.Shell;
 import org.skep.shell.users.FileUsers;
@@ -59,7 +59,7 @@ abstract class SshServerSetup {
         server = new SshServerComponent(
                 config,
                 failures::add,
-                new Shell(commands, audit, new ResponseBudget(), name -> StackScope.ALL),
+                new Shell(commands, audit, new MemoryBudget(), name -> StackScope.ALL),
                 new NodeUsers(users),
                 this::record);
         client = SshClient.setUpDefaultClient();

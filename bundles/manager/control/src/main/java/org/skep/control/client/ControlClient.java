@@ -72,7 +72,7 @@ public final class ControlClient implements Control {
         this.localChannel = new InProcessControlChannel(local);
         this.leader = new LeaderStub(ControlGrpc.newBlockingV2Stub(
                         leaders.leader(Optional.of(localChannel.channel()), node::unavailableReason, leaderTimeout))
-                .withInterceptors(new FeatureLevelInterceptor(local)));
+                .withInterceptors(new FeatureLevelInterceptor(local), new StoredObjectInterceptor(local::findStored)));
     }
 
     private ControlClient(ControlClient shared, Principal defaultPrincipal) {
@@ -114,8 +114,7 @@ public final class ControlClient implements Control {
 
     @Override
     public Tasks tasks() {
-        return new Tasks(
-                new LeaderStub(leader().stub().withInterceptors(new StoredTaskInterceptor(local::preferStored))));
+        return new Tasks(leader());
     }
 
     @Override

@@ -16,6 +16,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.StackScope;
 import org.skep.api.node.SwarmMembership;
+import org.skep.control.StateMemory;
 import org.skep.control.access.Permission;
 import org.skep.control.server.authz.CallAuthorization;
 import org.skep.control.server.authz.ContentCheckTransaction;
@@ -40,8 +41,8 @@ import org.skep.store.View;
  * briefly if this manager is about to become the leader, for example after a start. On a follower, a write fails
  * immediately.
  */
-@Component(service = ManagerStore.class)
-public final class ManagerStore {
+@Component(service = {ManagerStore.class, StateMemory.class})
+public final class ManagerStore implements StateMemory {
 
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
 
@@ -199,6 +200,11 @@ public final class ManagerStore {
         } finally {
             watch.close();
         }
+    }
+
+    @Override
+    public long usedBytes() {
+        return findStore().map(found -> found.view().capacity().used()).orElse(0L);
     }
 
     /** Returns this manager's store without waiting. */

@@ -17,6 +17,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
+import org.skep.api.util.RequestMemory;
 import org.skep.docker.api.http.DisconnectWatcher;
 import org.skep.http.Connection;
 import org.skep.http.Exchange;
@@ -144,7 +145,7 @@ final class EngineRelay implements Closeable {
         exchange.answer(
                 responseHead.status(),
                 headers(responseHead),
-                rewriteBody.apply(engineCall.body(responseHead).readAllBytes()));
+                rewriteBody.apply(RequestMemory.current().read(engineCall.body(responseHead), Integer.MAX_VALUE)));
     }
 
     private static Map<String, String> headers(AnswerHead responseHead) {

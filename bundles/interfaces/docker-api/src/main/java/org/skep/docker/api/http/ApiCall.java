@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
+import org.skep.api.util.RequestMemory;
 import org.skep.control.access.Principal;
 import org.skep.docker.json.JsonReader;
 import org.skep.docker.json.JsonValue;
@@ -87,7 +88,7 @@ public record ApiCall(DefaultHeadersExchange exchange, ApiPath target, List<Stri
 
     /** Parses the JSON request body. An empty body yields an empty object. */
     public JsonValue body() throws IOException {
-        byte[] json = exchange.body().readNBytes(MAX_BODY_SIZE + 1);
+        byte[] json = RequestMemory.current().read(exchange.body(), MAX_BODY_SIZE + 1);
         if (json.length == 0) {
             return JsonValue.of(Map.of());
         }

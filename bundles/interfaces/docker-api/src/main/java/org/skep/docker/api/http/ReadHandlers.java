@@ -8,7 +8,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
+import org.skep.shell.budget.OutputSize;
 import org.skep.template.Json;
 
 /**
@@ -21,9 +22,9 @@ public final class ReadHandlers {
     private static final long JSON_OVERHEAD_BYTES = 400;
 
     private final SharedReads sharedReads = new SharedReads(Duration.ofSeconds(1));
-    private final ResponseBudget budget;
+    private final MemoryBudget budget;
 
-    public ReadHandlers(ResponseBudget budget) {
+    public ReadHandlers(MemoryBudget budget) {
         this.budget = budget;
     }
 
@@ -54,7 +55,10 @@ public final class ReadHandlers {
 
     /** @param read returns the response as maps and lists; the response may depend only on the user's stacks */
     public RouteHandler of(Function<ApiCall, Object> read) {
-        return encoded(call -> ApiCall.toJsonLine(read.apply(call)));
+        return encoded(call -> {
+            Object tree = read.apply(call);
+            return budget.reserve(tree, OutputSize.ofTree(tree), () -> ApiCall.toJsonLine(tree));
+        });
     }
 
     /** @param read returns the response as encoded JSON */

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.docker.api.testing.PartialStub;
 import org.skep.http.Exchange;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 
 class ReadHandlersTest {
 
     private static final int LIMIT = 1 << 20;
 
-    private final ReadHandlers reads = new ReadHandlers(new ResponseBudget(LIMIT, () -> 0));
+    private final ReadHandlers reads = new ReadHandlers(new MemoryBudget(LIMIT, () -> 0));
     private int sent;
 
     /** @param whileReading runs before the client has finished reading the response */
@@ -73,7 +73,8 @@ class ReadHandlersTest {
         List<BytesValue> objects = Collections.nCopies(8, BytesValue.of(ByteString.copyFrom(new byte[LIMIT / 8])));
         List<BytesValue> encoded = new ArrayList<>();
 
-        assertThatThrownBy(() -> reads.encodeList(objects, encoded::add)).hasMessageContaining("the list is too large");
+        assertThatThrownBy(() -> reads.encodeList(objects, encoded::add))
+                .hasMessageContaining("is too large for this node");
         assertThat(encoded).isEmpty();
         assertThat(reads.encodeList(objects.subList(0, 2), encoded::add))
                 .asString()

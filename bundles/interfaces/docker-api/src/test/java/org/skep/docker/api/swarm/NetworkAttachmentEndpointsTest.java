@@ -24,7 +24,7 @@ import org.skep.docker.api.testing.PartialStub;
 import org.skep.docker.api.testing.RecordingExchange;
 import org.skep.protocol.Network;
 import org.skep.protocol.control.ControlGrpc;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 
 class NetworkAttachmentEndpointsTest {
 
@@ -62,7 +62,7 @@ class NetworkAttachmentEndpointsTest {
                         new LocalEngineClient(() -> null),
                         () -> engine,
                         Optional::empty,
-                        new ReadHandlers(new ResponseBudget())))
+                        new ReadHandlers(new MemoryBudget())))
                 .register(routes);
     }
 

@@ -25,7 +25,7 @@ import org.skep.protocol.Node;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 
 class NetworkEndpointsTest {
 
@@ -63,7 +63,7 @@ class NetworkEndpointsTest {
                         new LocalEngineClient(() -> null),
                         () -> null,
                         Optional::empty,
-                        new ReadHandlers(new ResponseBudget()))
+                        new ReadHandlers(new MemoryBudget()))
                 .register(routes);
     }
 

@@ -34,7 +34,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.RemoveVolumeRequest;
 import org.skep.protocol.control.VolumeRemoval;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 
 /** A service uses the volume "data". The engine has the volumes "data" and "rest", which no container mounts. */
 class VolumeEndpointsTest {
@@ -81,7 +81,7 @@ class VolumeEndpointsTest {
                                 PartialStub.of(SwarmLifecycle.class, Map.of("membership", args -> status()))),
                         new LocalEngineClient(
                                 () -> PartialStub.of(EngineAccess.class, Map.of("request", args -> ask()))),
-                        new ReadHandlers(new ResponseBudget()))
+                        new ReadHandlers(new MemoryBudget()))
                 .register(routes);
     }
 

@@ -21,7 +21,7 @@ import org.skep.docker.api.testing.StubEngineAccess;
 import org.skep.protocol.AssignedNetworks;
 import org.skep.protocol.Network;
 import org.skep.protocol.network.HostPeer;
-import org.skep.shell.budget.ResponseBudget;
+import org.skep.shell.budget.MemoryBudget;
 
 /** Tests how swarm networks appear on a worker, whose engine has a bridge for each. */
 class WorkerNetworksTest {
@@ -63,7 +63,7 @@ class WorkerNetworksTest {
                         engine,
                         () -> null,
                         () -> assigned,
-                        new ReadHandlers(new ResponseBudget()))
+                        new ReadHandlers(new MemoryBudget()))
                 .register(routes);
     }
 

@@ -35,9 +35,9 @@ import org.skep.control.server.service.ServiceWatches;
 import org.skep.control.support.DynamicReference;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
-import org.skep.protocol.Task;
 import org.skep.store.Store;
 import org.skep.store.View;
+import org.skep.store.backup.Inventory;
 
 /** The parts of this manager that the gRPC service and the client of the Control API use. */
 @Component(service = LocalControl.class)
@@ -195,12 +195,9 @@ public final class LocalControl {
         return new StoredTasks(StackView.of(store.localView(), scope).tasks());
     }
 
-    /** Returns the equal task from this manager's store if there is one, and otherwise the given task. */
-    public Task preferStored(Task task) {
-        return store.findStore()
-                .flatMap(present -> present.view().tasks().get(task.getId()))
-                .filter(task::equals)
-                .orElse(task);
+    /** Returns the equal object from this manager's store. */
+    public Optional<Message> findStored(Message message) {
+        return store.findStore().flatMap(present -> Inventory.findEqual(present.view(), message));
     }
 
     /** Returns the index and digest of this manager's copy of the state. */
