@@ -230,6 +230,11 @@ class FullManagerIT {
         String large = Files.write(directory.resolve("large"), random(60 << 20)).toString();
         String values = write("values.yml", "services: {web: {image: busybox}}\nx-a:\n" + "- a\n".repeat(450_000));
         String longLine = write("line.yml", "services: {web: {image: busybox}}\nx-a: " + "a".repeat(8_000_000));
+        String services = write(
+                "services.yml",
+                IntStream.range(0, 3_000)
+                        .mapToObj(i -> "  s" + i + ": {image: a}\n")
+                        .collect(Collectors.joining("", "services:\n", "")));
         String archive = directory.resolve("project.tar").toString();
         ProcessRunner.run(List.of(
                         "sh", "-c", "cd \"$0\" && split -b 7M large && tar cf project.tar xa?", directory.toString()))
@@ -243,6 +248,7 @@ class FullManagerIT {
                 "swarm restore --passphrase-file " + passphrase + " " + large,
                 "stack config -c " + values,
                 "stack config -c " + longLine,
+                "stack diff -c " + services + " other",
                 "source " + batch)) {
             assertRefused(concurrently(manager -> manager.skep(command)));
         }

@@ -111,6 +111,18 @@ public record Capacity(long services, long otherObjects, long storedTasks, long 
         }
     }
 
+    /**
+     * Refuses a large change before its objects are built, because these objects alone could exhaust the heap.
+     *
+     * @throws SkepException {@link #EXCEEDED}
+     */
+    public void checkRoomForServices(long addedBytes) {
+        if (addedBytes > limit() / 10) {
+            new Capacity(services + addedBytes, otherObjects, storedTasks, reservedTasks, managers)
+                    .checkChangeFrom(this);
+        }
+    }
+
     private boolean hasGrownFrom(Capacity before) {
         // Scaling down adds a revision, which may be larger than the tasks that it frees.
         boolean scaledDown = reservedTasks < before.reservedTasks && otherObjects <= before.otherObjects;

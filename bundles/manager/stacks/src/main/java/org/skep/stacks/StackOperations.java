@@ -49,6 +49,7 @@ import org.skep.protocol.stack.StackSpec;
 import org.skep.stacks.ReleaseUndo.LaterUpdates;
 import org.skep.stacks.StackDeployment.Mode;
 import org.skep.stacks.StackObjects.Key;
+import org.skep.store.HeapCost;
 import org.skep.store.Revisions;
 import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
@@ -173,6 +174,13 @@ public final class StackOperations implements ControlMethods {
                             .toList())
                     .build();
             List<Service> before = new StackMembers(stack, tx).services();
+            tx.capacity()
+                    .checkRoomForServices(deployed.getServicesList().stream()
+                                    .mapToLong(service -> HeapCost.of(Service.newBuilder()
+                                            .setSpec(service)
+                                            .build()))
+                                    .sum()
+                            - before.stream().mapToLong(HeapCost::of).sum());
             List<StackChange> changes = new StackDeployment(stack, tx, serviceWriter, request.by())
                     .apply(
                             prepared,

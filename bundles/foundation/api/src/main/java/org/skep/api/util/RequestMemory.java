@@ -3,7 +3,9 @@ package org.skep.api.util;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * The share of the daemon's heap that one command or API request uses. Code reserves memory before it allocates an amount
@@ -51,6 +53,21 @@ public final class RequestMemory implements AutoCloseable {
     /** Releases reserved memory before the end of the request. */
     public void release(long bytes) {
         budget.accept(-bytes);
+    }
+
+    /** Runs work that keeps nothing large, and then releases what the work has reserved. */
+    public <T> T releaseAfter(Supplier<T> work) {
+        AtomicLong reserved = new AtomicLong();
+        RequestMemory nested = bind(bytes -> {
+            budget.accept(bytes);
+            reserved.addAndGet(bytes);
+        });
+        try {
+            return work.get();
+        } finally {
+            nested.close();
+            release(reserved.get());
+        }
     }
 
     /** Like {@link InputStream#readNBytes(int)}, and reserves the memory of the result. */

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.skep.api.util.RequestMemory;
 import org.skep.compose.Dialect;
 import org.skep.compose.Project;
 import org.skep.compose.ProjectRequest;
@@ -122,7 +123,7 @@ public final class ProjectLoader {
     private String resolveName(FileSet fileSet, Map<String, String> environment) {
         return request.name()
                 .or(() -> Optional.ofNullable(environment.get(NAME_VARIABLE)).filter(name -> !name.isEmpty()))
-                .or(() -> nameInFiles(fileSet, environment))
+                .or(() -> RequestMemory.current().releaseAfter(() -> nameInFiles(fileSet, environment)))
                 .orElseGet(() -> nameFromDirectory(fileSet.directory()));
     }
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import org.skep.api.swarm.ServiceOption;
+import org.skep.api.util.RequestMemory;
 import org.skep.compose.Build;
 import org.skep.compose.Declared;
 import org.skep.compose.Dialect;
@@ -27,6 +28,9 @@ import org.skep.protocol.VolumeSpec;
 
 /** Builds a {@link Project} from the merged and interpolated Compose files. */
 public final class ProjectDraft implements ProjectDeclarations {
+
+    /** The memory of a service's builders and specification, apart from its values. */
+    private static final int SERVICE_BYTES = 6_000;
 
     private static final int MAX_SECRET_SIZE = 511_999;
     private static final int MAX_CONFIG_SIZE = 1_023_999;
@@ -234,6 +238,7 @@ public final class ProjectDraft implements ProjectDeclarations {
         checkNameCollisions(servicePaths);
         Map<String, ComposeServiceDraft> drafts = new LinkedHashMap<>();
         active.forEach((key, entry) -> {
+            RequestMemory.current().reserve(SERVICE_BYTES);
             ComposeServiceDraft draft = new ComposeServiceDraft(key, this);
             entry.applyTo(draft);
             drafts.put(key, draft);
