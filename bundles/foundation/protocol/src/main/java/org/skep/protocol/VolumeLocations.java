@@ -72,6 +72,14 @@ public final class VolumeLocations {
         return (volume.hasHostPath() ? "bind mount " : "volume ") + Names.of(volume);
     }
 
+    /** Returns why the tasks of a volume that {@link #stopsTasks} wait. */
+    public static String describeHold(Volume volume) {
+        String operation =
+                volume.hasPendingRestore() ? "restore" : volume.getLock().getOperation();
+        String obstacle = volume.getPendingRestore().getObstacle();
+        return "waiting for the " + operation + " of " + describe(volume) + (obstacle.isEmpty() ? "" : ": " + obstacle);
+    }
+
     /** Returns the locations whose data tasks use. */
     public static List<VolumeLocation> current(Volume volume) {
         return inState(volume, VolumeLocation.State.CURRENT);

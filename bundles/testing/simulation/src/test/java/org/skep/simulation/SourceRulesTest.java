@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.protocol.HostPaths;
+import org.skep.protocol.Volume;
 import org.skep.protocol.volume.DataRow;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Data;
@@ -387,6 +388,36 @@ class SourceRulesTest extends StackFixture {
         run("node update --availability pause " + hostsOf("an").get(0));
 
         assertThat(row("an").getUpdate()).isEqualTo(DataRow.Result.STARTS_EMPTY);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--update-order start-first, update order stop-first",
+        "--rollback-order start-first, rollback order stop-first",
+        "--update-canary 1, --update-canary 0"
+    })
+    void tableReportsEachSettingThatRunsTwoTasksOfAReplica(String flag, String remedy) {
+        deploy(db("db", "volumes: ['/srv/db:/files']"));
+        run("service update -d " + flag + " app_db");
+        run("service create -d --no-resolve-image --name app_cache " + flag + " cache:good");
+        world.time.advance(20);
+
+        assertThat(row("db").getUpdate()).isEqualTo(DataRow.Result.TWO_WRITERS);
+        assertThat(row("cache").getUpdate()).isEqualTo(DataRow.Result.STARTS_EMPTY);
+        assertThat(List.of(row("db"), row("cache")))
+                .allSatisfy(row -> assertThat(row.getRemedy()).contains(remedy));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"replicas: 1", "replicas: 2", "mode: global"})
+    void tableReportsAWaitForARestore(String mode) {
+        deploy(db("db", "volumes: ['data:/files'], deploy: {" + mode + "}"));
+        Volume.Builder volume = world.view().volumes().named("app_data").orElseThrow().toBuilder();
+        volume.getPendingRestoreBuilder().setObstacle("the backup lacks the volume");
+        world.manager.store.write(tx -> tx.update(volume.build()));
+
+        assertThat(row("db").getUpdate()).isEqualTo(DataRow.Result.WAITS);
+        assertThat(row("db").getRemedy()).contains("restore of volume app_data: the backup lacks the volume");
     }
 
     @Test

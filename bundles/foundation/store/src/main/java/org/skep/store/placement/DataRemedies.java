@@ -1,8 +1,13 @@
 package org.skep.store.placement;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.skep.protocol.CheckedUpdates;
+import org.skep.protocol.ServiceDefaults;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.advice.RecoveryAdvice;
 import org.skep.protocol.placement.BindMounts;
@@ -22,11 +27,26 @@ final class DataRemedies {
      *
      * @param source empty if the name differs between the tasks of a slot
      */
-    static String of(DataRowOrBuilder row, Optional<Source> source, boolean isGlobal) {
-        Optional<String> writers = Optional.of("to have one writer at a time, set the update order stop-first")
+    static String of(DataRowOrBuilder row, Optional<Source> source, boolean isGlobal, String overlapRemedy) {
+        Optional<String> writers = Optional.of("to have one writer at a time, " + overlapRemedy)
                 .filter(any -> row.getUpdate() == DataRow.Result.TWO_WRITERS);
         return Stream.concat(writers.stream(), ofPlacement(row, source, isGlobal).stream())
                 .collect(Collectors.joining("; "));
+    }
+
+    /** Returns how to turn off the settings that run two tasks of a replica at once, or an empty text. */
+    static String ofOverlap(ServiceSpec spec) {
+        List<String> changes = new ArrayList<>();
+        if (ServiceDefaults.startsFirst(spec.getUpdate(), spec)) {
+            changes.add("the update order stop-first");
+        }
+        if (ServiceDefaults.startsFirst(spec.getRollback(), spec)) {
+            changes.add("the rollback order stop-first");
+        }
+        if (CheckedUpdates.canaries(spec) > 0) {
+            changes.add("--update-canary 0");
+        }
+        return changes.isEmpty() ? "" : "set " + String.join(" and ", changes);
     }
 
     private static Optional<String> ofPlacement(DataRowOrBuilder row, Optional<Source> found, boolean isGlobal) {

@@ -18,7 +18,6 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
-import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.Times;
@@ -183,8 +182,12 @@ public final class DataTable {
     }
 
     private TaskResult predict(Task task) {
-        if (new Sources(draft).isGlobal(task)) {
-            return new TaskResult(Result.WAITS, Result.WAITS, Optional.empty());
+        Optional<String> restore = new VolumeUse(draft)
+                .findHold(task)
+                .filter(Volume::hasPendingRestore)
+                .map(VolumeLocations::describeHold);
+        if (restore.isPresent() || new Sources(draft).isGlobal(task)) {
+            return new TaskResult(Result.WAITS, Result.WAITS, restore);
         }
         SourceGroup group = new SourceGroup(draft);
         List<Task> members = Stream.concat(Stream.of(task), group.otherMembers(task).stream())
@@ -274,7 +277,7 @@ public final class DataTable {
         Optional<Source> source = sources.find(task, mount).filter(any -> VolumeUse.isStable(mount));
         Result elsewhere = kind.isLocal() ? Result.STARTS_EMPTY : Result.KEEPS;
         boolean isRequired = source.filter(Source::isRequired).isPresent();
-        boolean hasTwoWriters = startsFirst(task)
+        boolean hasTwoWriters = overlaps(task)
                 && !mount.getReadonly()
                 && (kind.isLocal() || new VolumeUse(draft).isSingleSlot(task, mount));
         DataRow.Builder row = newRow(task, mount.getTarget(), result, elsewhere)
@@ -309,7 +312,8 @@ public final class DataTable {
                                 .filter(node -> !StockEngine.runsOn(node))
                                 .flatMap(node -> DrainRules.findVersionObstacle(node).stream())
                                 .findFirst())
-                        .orElseGet(() -> note + DataRemedies.of(row, source, sources.isGlobal(task))))
+                        .orElseGet(
+                                () -> note + DataRemedies.of(row, source, sources.isGlobal(task), overlapRemedy(task))))
                 .build();
     }
 
@@ -319,10 +323,13 @@ public final class DataTable {
                 .setSeparate(!new VolumeUse(draft).isSingleSlot(task, Mount.getDefaultInstance()))
                 .addAllNodes(
                         names(reportingTasks(task).flatMap(other -> stored.nodes().get(other.getNodeId()).stream())));
-        if (row.getUpdate() != Result.WAITS && (isRenewed || startsFirst(task) || leavesInUpdate(task, result))) {
+        if (row.getUpdate() != Result.WAITS && (isRenewed || overlaps(task) || leavesInUpdate(task, result))) {
             row.setUpdate(Result.STARTS_EMPTY);
         }
-        return row.setRemedy("to keep the data, mount a named volume at " + target
+        return row.setRemedy((overlaps(task) && !isRenewed
+                                ? "to keep the data in an update, " + overlapRemedy(task) + "; "
+                                : "")
+                        + "to keep the data, mount a named volume at " + target
                         + ", and copy the existing files to that volume")
                 .build();
     }
@@ -341,7 +348,7 @@ public final class DataTable {
     private boolean leavesInUpdate(Task task, TaskResult result) {
         ServiceSpec spec =
                 draft.services().get(task.getServiceId()).orElseThrow().getSpec();
-        boolean lacksRoom = startsFirst(task)
+        boolean lacksRoom = overlaps(task)
                 && (task.getSpec().getPlacement().getMaxReplicas() > 0
                         || !PublishedPorts.onHost(spec.getEndpoint().getPortsList())
                                 .isEmpty());
@@ -352,10 +359,14 @@ public final class DataTable {
                                         || !Outdated.meetsConstraints(node, task.getSpec())));
     }
 
-    private boolean startsFirst(Task task) {
-        ServiceSpec spec =
-                draft.services().get(task.getServiceId()).orElseThrow().getSpec();
-        return ServiceDefaults.startsFirst(spec.getUpdate(), spec);
+    /** Returns whether an update or a rollback starts a task while the replica's old task runs. */
+    private boolean overlaps(Task task) {
+        return !overlapRemedy(task).isEmpty();
+    }
+
+    private String overlapRemedy(Task task) {
+        return DataRemedies.ofOverlap(
+                draft.services().get(task.getServiceId()).orElseThrow().getSpec());
     }
 
     /** Reads the stored records, because the draft has the nodes that a prediction has assumed. */

@@ -89,7 +89,7 @@ public final class DataPlacement {
         VolumeUse use = new VolumeUse(draft);
         Optional<Decision> early = use.findHold(task)
                 .or(restored::findHold)
-                .map(WaitReasons::hold)
+                .map(VolumeLocations::describeHold)
                 .or(() -> new VolumeNameConflicts(use).find(task))
                 .<Decision>map(Held::new)
                 .or(() -> examine(task, List.of(task)));

@@ -24,14 +24,6 @@ import org.skep.store.volume.SourceGroup;
 
 /** The messages of tasks that wait for their data, with the safest remedy first. */
 record WaitReasons(View view, NodeIndex index) {
-    static String hold(Volume volume) {
-        String operation =
-                volume.hasPendingRestore() ? "restore" : volume.getLock().getOperation();
-        String obstacle = volume.getPendingRestore().getObstacle();
-        return "waiting for the " + operation + " of " + VolumeLocations.describe(volume)
-                + (obstacle.isEmpty() ? "" : ": " + obstacle);
-    }
-
     static String silentNode(Source source, Node node) {
         return "node " + Names.of(node) + " has not reported whether it has the source of " + source
                 + "; check that file system, or exclude the node with a constraint";
