@@ -25,7 +25,7 @@ public final class TestSession {
     public final FakeCommands commands = new FakeCommands();
     public final List<AuditEvent> auditEvents = new ArrayList<>();
     public final Shell shell =
-            new Shell(commands, auditEvents::add, new MemoryBudget(32 << 20, System::nanoTime), name -> StackScope.ALL);
+            new Shell(commands, auditEvents::add, new MemoryBudget(64 << 20, System::nanoTime), name -> StackScope.ALL);
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private Role role = Role.ADMIN;

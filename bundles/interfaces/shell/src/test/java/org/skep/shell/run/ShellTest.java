@@ -291,7 +291,7 @@ class ShellTest {
 
         assertThat(result.status()).isEqualTo(1);
         assertThat(result.out()).isEmpty();
-        assertThat(result.err()).contains("needs more than the 32MiB that the heap of");
+        assertThat(result.err()).contains("needs more than the 64MiB that the heap of");
     }
 
     @Test

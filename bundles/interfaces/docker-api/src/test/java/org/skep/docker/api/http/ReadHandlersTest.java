@@ -1,5 +1,6 @@
 package org.skep.docker.api.http;
 
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,11 +24,11 @@ class ReadHandlersTest {
     private final ReadHandlers reads = new ReadHandlers(new MemoryBudget(LIMIT, () -> 0));
     private int sent;
 
-    /** @param whileReading runs before the client has finished reading the response */
+    /** @param whileReading runs as another client, before the client has finished reading the response */
     private void get(byte[] response, Runnable whileReading) {
         Exchange exchange = PartialStub.of(
                 Exchange.class, Map.of("path", args -> "/tasks", "rawQuery", args -> "", "answer", args -> {
-                    whileReading.run();
+                    CompletableFuture.runAsync(whileReading).join();
                     sent++;
                     return null;
                 }));

@@ -100,6 +100,14 @@ class CapacityCheckTest {
     }
 
     @Test
+    void refusesTheServicesOfALargeStackBeforeTheyExist() {
+        manager.store.view().capacity().checkRoomForServices(10 << 20);
+
+        assertRefused(
+                EXCEEDED, DOES_NOT_FIT, () -> manager.store.view().capacity().checkRoomForServices(13 << 20));
+    }
+
+    @Test
     void countsSpecSizeAndJobCompletions() {
         ServiceSpec.Builder large = replicated("large", 850).toBuilder();
         large.getTaskBuilder().getContainerBuilder().addEnv("A=" + "a".repeat(10_000));
