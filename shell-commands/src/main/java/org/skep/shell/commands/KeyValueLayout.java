@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.skep.api.command.Outcome;
+import org.skep.protocol.value.ControlCharacters;
 
 /** Builds human-readable {@code name: value} output, with aligned values and groups indented by one space. */
 public final class KeyValueLayout {
@@ -79,10 +80,10 @@ public final class KeyValueLayout {
     }
 
     public List<String> lines() {
-        return List.copyOf(lines);
+        return lines.stream().map(ControlCharacters::replace).toList();
     }
 
     public Outcome outcome() {
-        return new Outcome.Text(lines);
+        return new Outcome.Text(lines());
     }
 }

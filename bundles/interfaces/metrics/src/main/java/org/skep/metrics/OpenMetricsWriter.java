@@ -3,6 +3,7 @@ package org.skep.metrics;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
+import org.skep.protocol.value.ControlCharacters;
 
 /** Writes metrics in the OpenMetrics text format, using only features that older Prometheus parsers also accept. */
 final class OpenMetricsWriter {
@@ -68,6 +69,7 @@ final class OpenMetricsWriter {
     }
 
     private static String escape(String value) {
-        return value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+        return ControlCharacters.replace(
+                value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n"));
     }
 }

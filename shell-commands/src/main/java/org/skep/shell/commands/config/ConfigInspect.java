@@ -2,6 +2,7 @@ package org.skep.shell.commands.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -62,13 +63,14 @@ public final class ConfigInspect implements ShellCommand, Validatable {
     @Override
     public Outcome run(Session session) {
         return pretty
-                ? Outcome.each(references, reference -> print(control.configs().get(reference)))
+                ? Outcome.each(references, reference -> print(control.configs().get(reference), session))
                 : format.print(
                         references,
                         reference -> ContentTree.of(control.configs().get(reference)));
     }
 
-    private static Outcome print(Config config) {
+    /** Prints directly, because the shell would replace the control characters of the data in an outcome. */
+    private static Outcome print(Config config, Session session) {
         List<String> lines = new ArrayList<>(new KeyValueLayout()
                 .field("ID", config.getId())
                 .field("Name", config.getSpec().getAnnotations().getName())
@@ -77,7 +79,8 @@ public final class ConfigInspect implements ShellCommand, Validatable {
                 .field("Updated at", Times.instant(config.getMeta().getUpdatedAt()))
                 .lines());
         lines.add("Data:");
-        lines.addAll(config.getSpec().getData().toStringUtf8().lines().toList());
-        return new Outcome.Text(lines);
+        Stream.concat(lines.stream(), config.getSpec().getData().toStringUtf8().lines())
+                .forEach(line -> session.out().print(line + "\n"));
+        return Outcome.done();
     }
 }

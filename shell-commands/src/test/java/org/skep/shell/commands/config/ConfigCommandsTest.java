@@ -18,6 +18,21 @@ class ConfigCommandsTest {
     private final FakeSession session = new FakeSession().file("-", "key = value\n");
 
     @Test
+    void prettyOutputReplacesControlCharactersExceptInTheData() {
+        CommandRunner.run(
+                new ConfigCreate(control),
+                session.file("motd", "\u001b[1mhi\n"),
+                "-l",
+                "a=\u001b[2J\nb",
+                "motd",
+                "motd");
+
+        CommandRunner.run(new ConfigInspect(control), session, "--pretty", "motd");
+
+        assertThat(session.stdout()).contains(" - a= [2J b\n").endsWith("Data:\n\u001b[1mhi\n");
+    }
+
+    @Test
     void createsListsInspectsAndRemoves() {
         assertThat(CommandRunner.print(
                         CommandRunner.run(new ConfigCreate(control), session, "-l", "a=b", "app.conf", "-")))
@@ -27,8 +42,8 @@ class ConfigCommandsTest {
                 .isEqualTo("""
                         ID       NAME      CREATED        UPDATED
                         config1  app.conf  2 minutes ago  2 minutes ago""");
-        assertThat(CommandRunner.print(CommandRunner.run(new ConfigInspect(control), session, "--pretty", "app.conf")))
-                .isEqualTo("""
+        CommandRunner.run(new ConfigInspect(control), session, "--pretty", "app.conf");
+        assertThat(session.stdout()).isEqualTo("""
                         ID:                     config1
                         Name:                   app.conf
                         Labels:
@@ -36,7 +51,8 @@ class ConfigCommandsTest {
                         Created at:             2026-11-20T11:58:00Z
                         Updated at:             2026-11-20T11:58:00Z
                         Data:
-                        key = value""");
+                        key = value
+                        """);
         assertThat(CommandRunner.print(CommandRunner.run(new ConfigInspect(control), session, "app.conf")))
                 .contains("Data=a2V5ID0gdmFsdWUK");
         Outcome.Objects found = (Outcome.Objects) CommandRunner.run(new ConfigInspect(control), session, "app.conf");

@@ -3,6 +3,7 @@ package org.skep.backups.command;
 import java.util.HashMap;
 import java.util.Map;
 import org.skep.api.command.Session;
+import org.skep.protocol.value.ControlCharacters;
 
 /** Prints a line when the status of a subject changes. */
 final class ProgressLines {
@@ -16,7 +17,7 @@ final class ProgressLines {
 
     void show(String prefix, String status) {
         if (!status.isEmpty() && !status.equals(printed.put(prefix, status))) {
-            session.err().println((prefix + status).replaceAll("\\p{Cc}", " "));
+            session.err().println(ControlCharacters.replace(prefix + status));
             session.err().flush();
         }
     }

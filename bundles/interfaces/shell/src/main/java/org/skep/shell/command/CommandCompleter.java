@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.command.OptionsFirst;
 import org.skep.api.command.Role;
+import org.skep.protocol.value.ControlCharacters;
 import org.skep.shell.filter.PipeFilter;
 import org.skep.shell.line.ShellLine;
 import org.skep.shell.model.ContextualValues;
@@ -43,6 +44,7 @@ public final class CommandCompleter {
     public SortedMap<String, String> candidates(ShellLine.PartialCommand partialCommand, Role role) {
         String current = partialCommand.current().text();
         SortedMap<String, String> candidates = candidates(partialCommand.before(), current, role);
+        candidates.keySet().removeIf(ControlCharacters::occurIn);
         if (partialCommand.piped() && partialCommand.before().isEmpty()) {
             candidates.keySet().retainAll(PipeFilter.NAMES);
         }

@@ -16,6 +16,7 @@ import org.skep.api.command.Abbreviated;
 import org.skep.api.command.Column;
 import org.skep.api.command.Outcome;
 import org.skep.api.util.RequestMemory;
+import org.skep.protocol.value.ControlCharacters;
 import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.budget.OutputSize;
 import org.skep.shell.line.PastedTextCheck;
@@ -46,7 +47,7 @@ public final class OutcomeRenderer {
     public int render(Outcome outcome, ShellSession session) throws InterruptedException {
         PrintStream out = session.out();
         if (outcome instanceof Outcome.Text text) {
-            text.lines().forEach(line -> println(out, line));
+            text.lines().forEach(line -> println(out, ControlCharacters.replaceExceptLayout(line)));
             return 0;
         }
         if (outcome instanceof Outcome.Table<?> table) {
@@ -129,9 +130,7 @@ public final class OutcomeRenderer {
         boolean colour = session.screen().map(screen -> screen.colour()).orElse(false);
         String prefix = colour ? "\u001b[31mError:\u001b[0m " : "Error: ";
         session.out().flush();
-        println(
-                session.err(),
-                prefix + PastedTextCheck.addDashHint(line.replace("\n", " ").replace("\r", "")));
+        println(session.err(), prefix + PastedTextCheck.addDashHint(ControlCharacters.replace(line.replace("\r", ""))));
         session.err().flush();
     }
 
@@ -157,7 +156,7 @@ public final class OutcomeRenderer {
             Column<T> first = table.columns().get(0);
             printLines(
                     session.out(),
-                    table.rows().stream().map(row -> toText(first.value().apply(row))));
+                    table.rows().stream().map(row -> toCell(first.value().apply(row))));
         } else {
             printAlignedTable(table, session);
         }
@@ -192,7 +191,10 @@ public final class OutcomeRenderer {
         table.columns().forEach(column -> headers.put(column.field(), new Heading(column.header())));
         List<String> lines = new ArrayList<>();
         lines.add(template.render(Fields.of(headers)));
-        table.rows().forEach(row -> addRow(lines, template.render(Fields.of(fields(table, row, false)))));
+        table.rows()
+                .forEach(row -> addRow(
+                        lines,
+                        ControlCharacters.replaceExceptLayout(template.render(Fields.of(fields(table, row, false))))));
         printLines(out, TableLayout.align(lines));
     }
 
@@ -234,7 +236,7 @@ public final class OutcomeRenderer {
     }
 
     private static String toCell(Object value) {
-        return toText(value).replace('\t', ' ').replace('\n', ' ').replace("\r", "");
+        return ControlCharacters.replace(toText(value));
     }
 
     private static void printObjects(Outcome.Objects objects, PrintStream out) {

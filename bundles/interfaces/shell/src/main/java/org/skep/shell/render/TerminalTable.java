@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jline.utils.AttributedString;
 import org.jline.utils.WCWidth;
 import org.skep.api.command.Session.Screen;
+import org.skep.protocol.value.ControlCharacters;
 
 /**
  * Fits a table to the width of a terminal. Until the table fits, the layout narrows the gaps, shortens IDs, moves
@@ -23,7 +23,6 @@ final class TerminalTable {
     private static final int SHORT_ID_LENGTH = 12;
     private static final int MIN_TEXT_WIDTH = 18;
     private static final String MESSAGE_INDENT = "    ";
-    private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cc}");
 
     /** The header of a column decides its kind, so that the tables of plug-ins also fit. */
     private enum Kind {
@@ -194,7 +193,7 @@ final class TerminalTable {
     /** A cell must not control the terminal. */
     private List<String> cells(int row) {
         return Stream.of(lines.get(row).split("\t", -1))
-                .map(cell -> CONTROL_CHARACTER.matcher(cell).replaceAll(" "))
+                .map(ControlCharacters::replace)
                 .toList();
     }
 

@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.skep.api.command.StatusSource;
+import org.skep.protocol.value.ControlCharacters;
 import org.skep.shell.session.ShellSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,17 +81,15 @@ final class PromptStatus implements AutoCloseable {
         List<String> texts = new ArrayList<>();
         for (StatusSource source : sources.get()) {
             try {
-                session.principal().get(() -> method.apply(source)).forEach(text -> texts.add(printable(text)));
+                session.principal()
+                        .get(() -> method.apply(source))
+                        .forEach(text -> texts.add(ControlCharacters.replace(text)));
             } catch (RuntimeException | LinkageError e) {
                 LOG.debug("a status source failed", e);
                 texts.add("a part of the status is not available");
             }
         }
         return texts.stream().distinct().toList();
-    }
-
-    private static String printable(String text) {
-        return text.replaceAll("\\p{Cc}", " ");
     }
 
     @Override

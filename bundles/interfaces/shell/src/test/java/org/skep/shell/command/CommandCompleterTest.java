@@ -24,6 +24,15 @@ class CommandCompleterTest {
     }
 
     @Test
+    void omitsCandidatesWithControlCharacters() {
+        CommandCompleter completer =
+                new CommandCompleter(session.shell::commandIndex, prefix -> List.of("a", "b\u001b[2J", "c\nd"));
+
+        assertThat(completer.candidates(ShellLine.parsePartial("source "), Role.ADMIN))
+                .containsOnlyKeys("a");
+    }
+
+    @Test
     void completesCommandsAllowedForRole() {
         assertThat(next("")).contains("node", "service", "help", "exit").doesNotContain("quit");
         assertThat(next("node ")).containsExactly("inspect", "ls", "promote");

@@ -10,9 +10,15 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.api.command.Column;
+import org.skep.api.command.ListOptions;
+import org.skep.api.command.Outcome;
 import org.skep.shell.TestSession;
+import org.skep.shell.budget.MemoryBudget;
+import org.skep.shell.session.ShellSession;
 import org.skep.template.Bytes;
 import org.skep.template.Nanoseconds;
+import picocli.CommandLine;
 
 class OutcomeRendererTest {
 
@@ -36,6 +42,25 @@ class OutcomeRendererTest {
             })
     void matchesGoldenFile(String line, String file) throws Exception {
         assertThat(session.run(line).out()).isEqualTo(golden(file));
+    }
+
+    @Test
+    void replacesControlCharacters() throws Exception {
+        String label = "a\u001b[2J\u009b\rb";
+        OutcomeRenderer renderer = new OutcomeRenderer(new MemoryBudget());
+        List<Column<String>> columns = List.of(Column.of("NAME", "Name", name -> name));
+        ListOptions quiet = CommandLine.populateCommand(new ListOptions(), "-q");
+        ListOptions template = CommandLine.populateCommand(new ListOptions(), "--format", "table {{.Name}}");
+        ShellSession output = session.session(new byte[0]);
+
+        renderer.render(Outcome.text(label + "\n\tc"), output);
+        for (ListOptions options : List.of(new ListOptions(), quiet, template)) {
+            renderer.render(Outcome.table(columns, List.of(label), options), output);
+        }
+        renderer.printError("no \u001b[2J", output);
+
+        assertThat(session.stdout()).isEqualTo("%1$s\n\tc\nNAME\n%1$s\n%1$s\nNAME\n%1$s\n".formatted("a [2J  b"));
+        assertThat(session.stderr()).isEqualTo("Error: no  [2J\n");
     }
 
     @Test
