@@ -165,7 +165,7 @@ final class BundlePlanner {
         try {
             return context.installBundle(CANDIDATE_PREFIX + file.name(), file.stream());
         } catch (BundleException e) {
-            throw failure(file.file() + " is not a bundle", e);
+            throw failure("cannot install " + file.file(), e);
         }
     }
 

@@ -45,6 +45,16 @@ class LocalPluginsTest {
     }
 
     @Test
+    void storageFailureDoesNotBlameTheJar() throws Exception {
+        // The framework cannot create the directory for the next bundle.
+        Files.createFile(stateDir.resolve("cache/bundle1"));
+
+        assertThatThrownBy(
+                        () -> plugins.install("a.jar", TestJar.of("a", "1.0.0").bytes(), Plugins.START_TIMEOUT))
+                .hasMessageStartingWith("cannot install a.jar: ");
+    }
+
+    @Test
     void plansInstallBeforeApplyingIt() throws Exception {
         BundleChange change = plugins.install("a.jar", TestJar.of("a", "1.0.0").bytes(), Plugins.START_TIMEOUT);
 

@@ -1,9 +1,11 @@
 package org.skep.shell.ssh;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.sshd.common.SshConstants;
 import org.apache.sshd.common.cipher.BuiltinCiphers;
 import org.apache.sshd.common.compression.BuiltinCompressions;
 import org.apache.sshd.common.config.keys.OpenSshCertificate;
@@ -41,6 +43,7 @@ final class SshServerFactory {
 
     private static final Logger LOG = LoggerFactory.getLogger(SshServerFactory.class);
     private static final int MAX_CONNECTIONS = 64;
+    private static final int MAX_PENDING_REJECTIONS = 64;
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(30);
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(30);
 
@@ -166,12 +169,34 @@ final class SshServerFactory {
 
         @Override
         public void sessionCreated(Session session) {
-            // Close the session here instead of throwing from an accept listener, because MINA would then leave the
-            // socket open.
-            if (server.getActiveSessions().size() >= MAX_CONNECTIONS) {
-                LOG.warn(
-                        "rejected an SSH connection from {}: too many connections",
-                        session.getIoSession().getRemoteAddress());
+            int open = server.getActiveSessions().size();
+            if (open < MAX_CONNECTIONS) {
+                return;
+            }
+            LOG.warn(
+                    "rejected an SSH connection from {}: too many connections",
+                    session.getIoSession().getRemoteAddress());
+            if (open < MAX_CONNECTIONS + MAX_PENDING_REJECTIONS) {
+                session.addSessionListener(new Rejection());
+            } else {
+                // Close the session here instead of throwing from an accept listener, because MINA would then leave
+                // the socket open.
+                session.close(true);
+            }
+        }
+    }
+
+    /** Sends the reason after the client's version, because clients do not display text that arrives earlier. */
+    private static final class Rejection implements SessionListener {
+
+        @Override
+        public void sessionPeerIdentificationReceived(Session session, String version, List<String> extraLines) {
+            try {
+                session.disconnect(
+                        SshConstants.SSH2_DISCONNECT_TOO_MANY_CONNECTIONS,
+                        "cannot connect: the node has reached its limit of " + MAX_CONNECTIONS
+                                + " SSH connections; close a connection, or run skep on the node");
+            } catch (IOException e) {
                 session.close(true);
             }
         }

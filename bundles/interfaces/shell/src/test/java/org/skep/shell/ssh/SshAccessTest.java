@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -237,8 +238,19 @@ class SshAccessTest extends SshServerSetup {
             }
             try (Socket late = new Socket("127.0.0.1", port())) {
                 late.setSoTimeout(60_000);
-                assertThat(late.getInputStream().read()).isEqualTo(-1);
+                late.getOutputStream().write("SSH-2.0-test\r\n".getBytes(StandardCharsets.US_ASCII));
+                assertThat(late.getInputStream())
+                        .asString(StandardCharsets.ISO_8859_1)
+                        .contains("limit of 64 SSH connections");
             }
+            // Clients that send nothing cannot be refused with a reason, and have their own limit.
+            int first;
+            do {
+                Socket silent = new Socket("127.0.0.1", port());
+                crowd.add(silent);
+                first = silent.getInputStream().read();
+            } while (first != -1 && crowd.size() <= 128);
+            assertThat(first).isEqualTo(-1);
         } finally {
             for (Socket socket : crowd) {
                 socket.close();
