@@ -1,6 +1,7 @@
 package org.skep.backups.coverage;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -8,9 +9,11 @@ import org.skep.api.check.Finding;
 import org.skep.api.check.SwarmCheck;
 import org.skep.api.swarm.Swarm;
 import org.skep.control.server.ManagerStore;
+import org.skep.protocol.value.ByteSize;
 import org.skep.store.View;
+import org.skep.store.backup.BackupFile;
 
-/** Reports the data that the {@link LossReport} finds in no usable backup. */
+/** Reports a state that is too large for a backup, and the data that the {@link LossReport} finds in no usable backup. */
 @Component
 public final class CoverageCheck implements SwarmCheck {
 
@@ -33,6 +36,20 @@ public final class CoverageCheck implements SwarmCheck {
     @Override
     public List<Finding> run() {
         View state = store.localView();
+        return Stream.concat(checkSize(state).stream(), checkCoverage(state).stream())
+                .toList();
+    }
+
+    static List<Finding> checkSize(View state) {
+        return BackupFile.fits(state)
+                ? List.of()
+                : List.of(Finding.warning(
+                        "the state is too large for a backup, which can have " + ByteSize.print(BackupFile.LARGEST),
+                        "Each backup of the swarm fails.",
+                        "Remove large configs and secrets."));
+    }
+
+    private List<Finding> checkCoverage(View state) {
         List<String> data = new LossReport(state, swarm.localView())
                 .lines().stream()
                         .filter(LossReport.Line::lacksBackup)

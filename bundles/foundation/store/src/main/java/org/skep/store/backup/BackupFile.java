@@ -4,12 +4,14 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestOutputStream;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -75,6 +77,21 @@ public final class BackupFile {
     /** Like {@link #seal}, without the slow key derivation, for a passphrase of 256 random bits. */
     public static FileContent sealWithRandomKey(Backup backup, Passphrase passphrase) {
         return seal(backup, passphrase, 1);
+    }
+
+    /** Returns whether a backup of the state stays below {@link #LARGEST}. Compresses only a state that is close. */
+    public static boolean fits(View state) {
+        if (Inventory.of(state).mapToLong(ObjectChange::getSerializedSize).sum() < LARGEST * 0.9) {
+            return true;
+        }
+        try {
+            serialize(new Backup(Instant.EPOCH, "", "", state), new LimitedOutput(OutputStream.nullOutputStream()));
+            return true;
+        } catch (SkepException tooLarge) {
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static FileContent seal(Backup backup, Passphrase passphrase, int iterations) {
