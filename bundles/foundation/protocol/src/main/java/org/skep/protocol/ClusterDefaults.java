@@ -25,7 +25,20 @@ public final class ClusterDefaults {
      * task history limit.
      */
     public static ClusterSpec fill(ClusterSpec requested) {
-        ClusterSpec.Builder spec = DEFAULTS.toBuilder().mergeFrom(requested);
+        return fill(requested, DEFAULTS);
+    }
+
+    /** Like {@link #fill(ClusterSpec)}, with the unset settings from another spec. */
+    public static ClusterSpec fill(ClusterSpec requested, ClusterSpec defaults) {
+        ClusterSpec.Builder spec = defaults.toBuilder().mergeFrom(requested);
+        if (requested.getAnnotations().getLabelsCount() > 0) {
+            spec.getAnnotationsBuilder()
+                    .clearLabels()
+                    .putAllLabels(requested.getAnnotations().getLabelsMap());
+        }
+        if (requested.getTaskDefaults().hasLogDriver()) {
+            spec.setTaskDefaults(requested.getTaskDefaults());
+        }
         if (requested.hasOrchestration()) {
             // A task history limit of zero is a valid setting.
             spec.setOrchestration(requested.getOrchestration());

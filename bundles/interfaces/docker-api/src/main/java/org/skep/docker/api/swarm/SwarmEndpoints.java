@@ -20,6 +20,7 @@ import org.skep.docker.json.ClusterTree;
 import org.skep.docker.json.Form;
 import org.skep.docker.json.JsonValue;
 import org.skep.protocol.Cluster;
+import org.skep.protocol.ClusterDefaults;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeSpec;
@@ -65,33 +66,23 @@ public record SwarmEndpoints(Control control, SwarmLifecycle swarm) {
                 json.get("ForceNewCluster").map(JsonValue::flag).orElse(false);
         SwarmLifecycle.Creation creation = toInitRequest(json, addresses);
         if (forceNewCluster && swarm.membership().state() != SwarmLifecycle.State.INACTIVE) {
-            IgnoredFields.log(
-                    "ForceNewCluster",
-                    json,
-                    "Availability",
-                    "DefaultAddrPool",
-                    "DataPathPort",
-                    "Spec.Labels",
-                    "Spec.Orchestration",
-                    "Spec.Raft",
-                    "Spec.Dispatcher",
-                    "Spec.CAConfig",
-                    "Spec.TaskDefaults");
+            IgnoredFields.log("ForceNewCluster", json, "Availability", "DefaultAddrPool", "DataPathPort");
             String nodeId = swarm.forceNewCluster(addresses);
-            if (creation.spec().getEncryptionConfig().getAutoLockManagers()) {
-                enableAutolock();
-            }
+            applySettings(creation.spec());
             call.respond(nodeId);
         } else {
             call.respond(swarm.init(creation));
         }
     }
 
-    private void enableAutolock() {
+    /** Keeps the settings that the request does not set. Clients send autolock as false by default, so it stays on. */
+    private void applySettings(ClusterSpec requested) {
         Cluster cluster = control.clusters().get();
-        ClusterSpec.Builder spec = cluster.getSpec().toBuilder();
-        spec.getEncryptionConfigBuilder().setAutoLockManagers(true);
-        control.clusters().update(cluster.getMeta().getVersion().getIndex(), spec.build());
+        ClusterSpec current = cluster.getSpec();
+        ClusterSpec spec = withCurrentNameAndCa(ClusterDefaults.fill(requested, current), current);
+        if (!spec.equals(current)) {
+            control.clusters().update(cluster.getMeta().getVersion().getIndex(), spec);
+        }
     }
 
     private static SwarmLifecycle.Creation toInitRequest(JsonValue json, SwarmLifecycle.Addresses addresses) {

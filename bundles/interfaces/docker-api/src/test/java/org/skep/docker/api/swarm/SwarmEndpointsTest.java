@@ -87,6 +87,29 @@ class SwarmEndpointsTest {
     }
 
     @Test
+    void forcedClusterAppliesOnlyTheSettingsOfTheRequest() throws Exception {
+        post("/swarm/update?version=1", """
+                {"Labels": {"old": "1"}, "Dispatcher": {"HeartbeatPeriod": 1500000000},
+                 "Raft": {"SnapshotInterval": 77}, "TaskDefaults": {"LogDriver": {"Name": "a", "Options": {"b": "c"}}},
+                 "EncryptionConfig": {"AutoLockManagers": true}}""");
+        ClusterSpec.Builder expected = cluster.getSpec().toBuilder();
+
+        post("/swarm/init", """
+                {"ForceNewCluster": true, "Spec": {"Labels": {"new": "2"}, "Raft": {"SnapshotInterval": 0},
+                 "Orchestration": {"TaskHistoryRetentionLimit": 0}, "Dispatcher": {"HeartbeatPeriod": 9000000000},
+                 "TaskDefaults": {"LogDriver": {"Name": "local"}}}}""");
+
+        expected.getAnnotationsBuilder().clearLabels().putLabels("new", "2");
+        expected.getOrchestrationBuilder().setTaskHistoryRetentionLimit(0);
+        expected.getDispatcherBuilder()
+                .getHeartbeatPeriodBuilder()
+                .setSeconds(9)
+                .setNanos(0);
+        expected.getTaskDefaultsBuilder().getLogDriverBuilder().setName("local").clearOptions();
+        assertThat(cluster.getSpec()).isEqualTo(expected.build());
+    }
+
+    @Test
     void forcedClusterAppliesAutolock() throws Exception {
         String request = "{\"ForceNewCluster\":true,\"SubnetSize\":24,\"AutoLockManagers\":%s}";
         post("/swarm/init", request.formatted(false));
