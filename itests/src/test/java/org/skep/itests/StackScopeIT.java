@@ -180,8 +180,8 @@ class StackScopeIT {
                 sshAs("ci", "", denied.stream().map(name -> name + " --help").collect(Collectors.joining("; ")));
 
         assertThat(result.out()).isEmpty();
-        assertThat(denied)
-                .allSatisfy(name -> assertThat(result.err()).contains("cannot run '" + name + "': " + LIMITED));
+        assertThat(denied).allSatisfy(name -> assertThat(result.err())
+                .containsAnyOf("cannot run '" + name + "': " + LIMITED, "'" + name + "' needs the role admin"));
     }
 
     @Test

@@ -311,10 +311,10 @@ public final class Shell implements Interpreter {
     /** Reads the scope first, because a removed user has no limit, but fails the check of the role. */
     private void requireRole(CommandEntry entry, ShellSession session) {
         StackScope scope = scopes.scopeOf(session.user());
+        session.principal().require(entry.role(), () -> "'" + entry.name() + "'");
         if (scope.isLimited() && !entry.stackScoped()) {
             throw scope.forbidden("run '" + entry.name() + "'");
         }
-        session.principal().require(entry.role(), () -> "'" + entry.name() + "'");
     }
 
     @Override

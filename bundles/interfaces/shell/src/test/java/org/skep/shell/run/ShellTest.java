@@ -25,8 +25,10 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScope;
 import org.skep.shell.TestSession;
 import org.skep.shell.TestSession.Result;
+import org.skep.shell.budget.MemoryBudget;
 import picocli.CommandLine.Command;
 
 @Timeout(60)
@@ -69,6 +71,18 @@ class ShellTest {
             })
     void usageErrorsPrintOneLineAndExitTwo(String line, String message) throws InterruptedException {
         assertThat(session.run(line)).isEqualTo(result(2, "", "Error: " + message + "\n"));
+    }
+
+    @Test
+    void reportsMissingRoleBeforeStackLimit() throws Exception {
+        TestSession viewer = new TestSession().as(Role.VIEWER);
+        Shell limited =
+                new Shell(viewer.commands, event -> {}, new MemoryBudget(), name -> new StackScope(List.of("shop*")));
+
+        limited.run("node promote alpha; node ls", viewer.session(new byte[0]));
+
+        assertThat(viewer.stderr())
+                .contains("'node promote' needs the role admin", "cannot run 'node ls': you are limited to the stacks");
     }
 
     @Test
