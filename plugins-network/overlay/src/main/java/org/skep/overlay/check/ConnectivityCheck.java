@@ -59,6 +59,10 @@ public record ConnectivityCheck(PeerProbe probe, OverlayNetwork overlay, int mtu
 
     HostPath checkHost(NetworkMap.Host host, Cidr peerAddress) {
         Optional<PeerProbe.DnsResponse> response = fastestResponse(peerAddress);
+        if (response.isEmpty() && probe.respondsToTcp(peerAddress)) {
+            // The path works, so the DNS server may only be busy.
+            response = fastestResponse(peerAddress);
+        }
         if (response.isEmpty()) {
             return diagnoseNoResponse(host, peerAddress);
         }

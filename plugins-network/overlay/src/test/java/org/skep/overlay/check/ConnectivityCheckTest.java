@@ -23,6 +23,13 @@ class ConnectivityCheckTest {
     private final FakeProbe probe = new FakeProbe();
 
     @Test
+    void queriesBusyDnsServerAgain() throws Exception {
+        probe.present.add("hears 10.0.1.242");
+        probe.lostQueries = 3;
+        assertThat(check().trouble()).isEmpty();
+    }
+
+    @Test
     void reportsHealthyHost() throws Exception {
         assertThat(check()).isEqualTo(new HostPath("two", true, 1450, Duration.ofMillis(2), true, ""));
     }
@@ -74,11 +81,14 @@ class ConnectivityCheckTest {
         private final Set<String> present = new HashSet<>();
         private int largest = 1450;
         private boolean names = true;
+        private int lostQueries;
 
         @Override
         public Optional<DnsResponse> queryDns(Cidr host, int size) {
             int next = millis.isEmpty() ? 3 : millis.remove();
-            return size > largest ? Optional.empty() : Optional.of(new DnsResponse(Duration.ofMillis(next), names));
+            return lostQueries-- > 0 || size > largest
+                    ? Optional.empty()
+                    : Optional.of(new DnsResponse(Duration.ofMillis(next), names));
         }
 
         @Override
