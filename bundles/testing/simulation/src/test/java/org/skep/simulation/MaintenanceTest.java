@@ -252,7 +252,7 @@ class MaintenanceTest {
         createOnFirstHost("db", VOLUME);
         long index = world.view().index();
 
-        assertThat(run(command)).contains("service db stops");
+        assertThat(run(command)).contains("service db stops while volume data (4KiB) moves");
 
         assertThat(world.view().index()).isEqualTo(index);
     }

@@ -1,6 +1,7 @@
 package org.skep.volumes.move;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
@@ -26,6 +27,7 @@ import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
 import org.skep.store.View;
 import org.skep.store.placement.DrainPlan;
+import org.skep.store.placement.MoveInterruption;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeLease;
 import org.skep.store.volume.VolumeUse;
@@ -45,16 +47,21 @@ public final class VolumeMoveOperations implements ControlMethods {
     public void register(MethodBindings api) {
         api.addUnary(ControlGrpc.getPlanVolumeMoveMethod(), call -> {
             View view = store.view();
-            List<Volume> group = queue(
-                    view,
-                    ReferenceResolver.volume(view, call.getReference()),
-                    NodeOperations.findByNameOrId(view, call.getNode()));
+            Volume requested = ReferenceResolver.volume(view, call.getReference());
+            List<Volume> group = queue(view, requested, NodeOperations.findByNameOrId(view, call.getNode()));
+            if (group.isEmpty()) {
+                return InterruptionPlan.getDefaultInstance();
+            }
+            Node source = view.nodes()
+                    .get(source(requested, new VolumeUse(view)).getNodeId())
+                    .orElseThrow();
+            String interruption = new MoveInterruption(Optional.of(store.broker()), source, group).describe(group);
             return InterruptionPlan.newBuilder()
                     .addAllLines(group.stream()
                             .flatMap(volume -> new VolumeUse(view).liveTasks(volume).stream())
                             .map(task ->
                                     "service " + task.getServiceAnnotations().getName() + " "
-                                            + DrainPlan.WAITS_FOR_VOLUME
+                                            + interruption
                                             + DrainPlan.leftSources(view, List.of(task))
                                                     .map("; "::concat)
                                                     .orElse(""))

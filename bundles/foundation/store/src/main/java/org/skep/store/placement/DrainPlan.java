@@ -22,6 +22,7 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
+import org.skep.protocol.Volume;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
@@ -33,14 +34,13 @@ import org.skep.store.volume.VolumeUse;
 
 /** Drains a node in a copy of the state, with the drain's own checks, and assumes that images and programs work. */
 public final class DrainPlan {
-    public static final String WAITS_FOR_VOLUME = "stops on the node until its volume is available again";
-
     private final Transaction state;
     private final String nodeId;
     private final ReplacementNodes check;
     private final StartConditions conditions;
     private final Optional<MountSearch> search;
     private final DrainRules rules;
+    private final MoveInterruption interruption;
     private final Instant now = Instant.now();
     private final Map<String, List<Task>> unvisited;
     private final Map<String, String> effects = new TreeMap<>();
@@ -72,6 +72,18 @@ public final class DrainPlan {
         unvisited = view.tasks().onNode(nodeId).stream()
                 .filter(ReplacementNodes::stays)
                 .collect(Collectors.groupingBy(Task::getServiceId));
+        interruption = new MoveInterruption(
+                broker,
+                node,
+                movingVolumes(unvisited.values().stream().flatMap(List::stream).toList()));
+    }
+
+    private List<Volume> movingVolumes(List<Task> tasks) {
+        return tasks.stream()
+                .filter(task -> rules.movesData(task, nodeId))
+                .flatMap(task -> new VolumeUse(state).neededVolumes(task, nodeId).stream())
+                .filter(volume -> !volume.hasHostPath())
+                .toList();
     }
 
     /** Returns a line for each service that is interrupted or blocks the drain, sorted by name. */
@@ -270,13 +282,16 @@ public final class DrainPlan {
             return blocks("no other node can take the task and its data");
         }
         if (spec.hasReplicated() && tasks.stream().anyMatch(rules::needsVolume)) {
+            List<Volume> moving = movingVolumes(tasks);
             return conditions
                     .startObstacle(service, nodeId, now)
                     .filter(any -> unplaced.isEmpty())
                     .flatMap(DrainPlan::blocks)
                     .or(() -> stop(
                             conditions.unmetCondition(service, "", now).isPresent() ? tasks : unplaced,
-                            WAITS_FOR_VOLUME));
+                            moving.isEmpty()
+                                    ? "stops on the node until its volume is available again"
+                                    : interruption.describe(moving)));
         }
         if (unplaced.size() == tasks.size() && !runsElsewhere(service)) {
             return stop(tasks, "stops until the node returns, because no other node can run it");

@@ -38,10 +38,14 @@ public final class MountSearch implements AutoCloseable {
 
     /** @param names absolute paths, and names of volumes */
     public MountSearch(NodeRequestBroker broker, Collection<Node> nodes, Set<String> names, Instant start) {
+        this(broker, nodes, names, start, /* measure= */ false);
+    }
+
+    MountSearch(NodeRequestBroker broker, Collection<Node> nodes, Set<String> names, Instant start, boolean measure) {
         this.start = start;
         this.names = Set.copyOf(names);
         ReachRequest.Builder request = ReachRequest.newBuilder();
-        VolumeQuery.Builder query = request.getVolumeQueryBuilder();
+        VolumeQuery.Builder query = request.getVolumeQueryBuilder().setMeasure(measure);
         for (String name : new TreeSet<>(names)) {
             if (name.startsWith("/")) {
                 query.addPaths(name);
@@ -111,6 +115,13 @@ public final class MountSearch implements AutoCloseable {
     boolean hasEngineVolume(String name, String nodeId) {
         VolumeData data = report(nodeId).getVolumesOrDefault(name, VolumeData.getDefaultInstance());
         return data.getExists() && data.getDirectory().isEmpty();
+    }
+
+    /** Returns empty if the node has not measured the volume. */
+    Optional<Long> sizeBytes(String name, String nodeId) {
+        return Optional.ofNullable(report(nodeId).getVolumesMap().get(name))
+                .filter(VolumeData::hasSizeBytes)
+                .map(VolumeData::getSizeBytes);
     }
 
     private VolumeReport report(String nodeId) {

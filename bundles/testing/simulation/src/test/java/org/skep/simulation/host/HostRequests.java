@@ -66,7 +66,7 @@ public final class HostRequests implements NodeRequestBroker {
         return new Inbox<>();
     }
 
-    /** Measures only the modification times, because each size requires a process. */
+    /** Reports a fixed size, because each measurement of a size requires a process. */
     private static VolumeReport report(TaskAttachments attachments, VolumeQuery query)
             throws IOException, InterruptedException {
         VolumeReport report = new VolumeReporter(attachments)
@@ -78,7 +78,10 @@ public final class HostRequests implements NodeRequestBroker {
                 Instant newest = ModificationTimes.newest(Path.of(data.getDirectory()));
                 measured.putVolumes(
                         volume.getKey(),
-                        data.toBuilder().setModifiedAt(Times.timestamp(newest)).build());
+                        data.toBuilder()
+                                .setSizeBytes(4096)
+                                .setModifiedAt(Times.timestamp(newest))
+                                .build());
             }
         }
         return measured.build();
