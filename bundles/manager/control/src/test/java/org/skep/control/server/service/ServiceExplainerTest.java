@@ -17,6 +17,7 @@ import org.skep.control.server.ManagerFixture;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.CrashLoop;
 import org.skep.protocol.GlobalService;
+import org.skep.protocol.Mount;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.NodeSpec;
@@ -30,6 +31,8 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.UpdateStatus;
+import org.skep.protocol.Volume;
+import org.skep.protocol.advice.RecoveryAdvice;
 import org.skep.protocol.control.Explanation;
 
 class ServiceExplainerTest {
@@ -62,6 +65,26 @@ class ServiceExplainerTest {
         List<Explanation> all = services.explain(service);
         assertThat(all).hasSize(1);
         return all.get(0);
+    }
+
+    @Test
+    void advisesRestoreOfLostVolumeOnce() {
+        Volume.Builder volume = Volume.newBuilder().setId("data");
+        volume.getSpecBuilder().getAnnotationsBuilder().setName("data");
+        volume.addLocationsBuilder().setNodeId("removed");
+        volume.getBackupBuilder().getLastBackupBuilder().getFinishedAtBuilder().setSeconds(1);
+        manager.store.write(tx -> tx.create(volume.build()));
+        Task.Builder task = webTask("t1", TaskState.PENDING, new RecoveryAdvice(volume.build()).all())
+                .clearNodeId();
+        task.getSpecBuilder()
+                .getContainerBuilder()
+                .addMountsBuilder()
+                .setType(Mount.Type.VOLUME)
+                .setSource("data")
+                .setTarget("/data");
+        manager.givenTask(task);
+
+        assertThat(only("web").getReasonsList().toString()).containsOnlyOnce("volume restore data");
     }
 
     @Test
