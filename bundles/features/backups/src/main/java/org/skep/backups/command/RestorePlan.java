@@ -54,7 +54,9 @@ record RestorePlan(BackupContent backup, View state, List<VolumePlacer.Placement
                                 .orElse(", later: " + placement.obstacle()));
             }
         }
-        RestoreWaiter.undecided(new DataInventory(state).volumes()).forEach(line -> lines.add("  " + line));
+        DataInventory inventory = new DataInventory(state);
+        RestoreWaiter.undecided(inventory)
+                .forEach(volume -> lines.add("  " + RestoreWaiter.describeUndecided(inventory, volume)));
         return lines;
     }
 

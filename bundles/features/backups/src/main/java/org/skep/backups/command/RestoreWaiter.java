@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.Swarm;
@@ -37,22 +39,35 @@ record RestoreWaiter(Swarm swarm, ManagerStore store, String stack, ProgressLine
                 .detachedMessage(DETACHED)
                 .until(pending -> pending.stream().allMatch(PendingVolume::keepsFailing));
         View view = store.localView();
+        DataInventory inventory = new DataInventory(view);
+        Map<Boolean, List<Volume>> byUse = undecided(inventory)
+                .filter(volume ->
+                        new StackMembers(stack, view).includes(volume.getSpec().getAnnotations()))
+                .collect(Collectors.partitioningBy(
+                        volume -> !inventory.servicesOf(volume).isEmpty()));
+        byUse.get(false).forEach(volume -> progress.show("Warning: ", describeUndecided(inventory, volume)));
         requireNone(Stream.concat(
                         failed.stream().map(volume -> "volume " + volume.name() + ": " + volume.failure()),
-                        undecided(new DataInventory(view).volumes().filter(volume -> new StackMembers(stack, view)
-                                .includes(volume.getSpec().getAnnotations()))))
+                        byUse.get(true).stream().map(volume -> describeUndecided(inventory, volume)))
                 .toList());
         requireNone(poller.poll(this::monitorServices, START_TIMEOUT)
                 .detachedMessage(DETACHED)
                 .until(List::isEmpty));
     }
 
-    /** Describes the volumes that wait although they have no snapshot. */
-    static Stream<String> undecided(Stream<Volume> volumes) {
-        return volumes.filter(volume -> volume.hasPendingRestore()
-                        && new PendingVolume(volume).snapshot().isEmpty())
-                .map(volume -> "the services of volume " + Names.of(volume) + " wait: "
-                        + volume.getPendingRestore().getObstacle());
+    /** Returns the volumes that wait although they have no snapshot. */
+    static Stream<Volume> undecided(DataInventory inventory) {
+        return inventory
+                .volumes()
+                .filter(volume -> volume.hasPendingRestore()
+                        && new PendingVolume(volume).snapshot().isEmpty());
+    }
+
+    static String describeUndecided(DataInventory inventory, Volume volume) {
+        return (inventory.servicesOf(volume).isEmpty()
+                        ? "volume " + Names.of(volume) + ", which no service uses, is not restored: "
+                        : "the services of volume " + Names.of(volume) + " wait: ")
+                + volume.getPendingRestore().getObstacle();
     }
 
     private static void requireNone(List<String> problems) {

@@ -109,7 +109,9 @@ public final class SwarmBackupToTarget implements TargetBackups {
                 Column.of("FINISHED", "Time", backup -> Times.instant(backup.getTime())
                         .truncatedTo(ChronoUnit.SECONDS)
                         .toString()),
-                Column.of("SWARM", "Swarm", VolumeSnapshot::getSeries));
+                Column.of("SWARM", "Swarm", VolumeSnapshot::getSeries),
+                Column.of(
+                        "PROBLEM", "Problem", backup -> backup.getLacksVolumes() ? "some volumes were not saved" : ""));
         return Outcome.table(columns, backups, options);
     }
 }

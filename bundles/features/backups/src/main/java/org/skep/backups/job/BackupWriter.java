@@ -106,7 +106,8 @@ final class BackupWriter {
                                 Stream.of(context.run().id()),
                                 saved.values().stream().map(SavedVolume::backupId))
                         .distinct()
-                        .toList());
+                        .toList(),
+                snapshots.size() < new DataInventory(state.objects()).included().size());
         context.swarm().update(tx -> record(tx, description));
         return id;
     }

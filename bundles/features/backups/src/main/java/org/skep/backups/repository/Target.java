@@ -255,13 +255,14 @@ public class Target {
      * Saves the state with the staged files, and returns the short ID of the backup.
      *
      * @param backupIds the runs whose snapshots of volumes the backup requires
+     * @param lacksVolumes whether the run could not save every volume
      */
-    public String save(Scratch scratch, Backup backup, List<String> backupIds)
+    public String save(Scratch scratch, Backup backup, List<String> backupIds, boolean lacksVolumes)
             throws IOException, InterruptedException {
         Path root = Files.createDirectories(scratch.path().resolve(ROOT));
         DurableFile.write(root.resolve(STATE_FILE), BackupFile.seal(backup, passphrase(stored.getPassword())));
-        return DeletionRules.shortId(
-                state().save(root, backup.cluster().getId(), backupIds, "").getSnapshotId());
+        return DeletionRules.shortId(state().saveState(root, backup.cluster().getId(), backupIds, lacksVolumes)
+                .getSnapshotId());
     }
 
     /** The password of an existing target may be shorter than a passphrase must be. */

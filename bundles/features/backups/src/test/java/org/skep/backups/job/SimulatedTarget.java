@@ -109,7 +109,7 @@ public final class SimulatedTarget extends Target {
     }
 
     @Override
-    public String save(Scratch scratch, Backup backup, List<String> backupIds) {
+    public String save(Scratch scratch, Backup backup, List<String> backupIds, boolean lacksVolumes) {
         String id = String.valueOf(++saved);
         states.put(
                 VolumeSnapshot.newBuilder()

@@ -82,6 +82,8 @@ class StalledVolumeTest {
                 .contains("volume first", "did not finish");
         assertThat(writes).containsExactly("save 1 [first, second]", "expire except [0]");
 
+        assertThat(backups).extracting(VolumeSnapshot::getLacksVolumes).containsExactly(false, true);
+
         assertThat(backUp(hanging::clear).problems()).isEmpty();
         assertThat(swarm.volumes.get("first").getBackup().getRunsList()).hasSize(2);
     }
@@ -148,11 +150,12 @@ class StalledVolumeTest {
         }
 
         @Override
-        public String save(Scratch scratch, Backup backup, List<String> backupIds) {
+        public String save(Scratch scratch, Backup backup, List<String> backupIds, boolean lacksVolumes) {
             String id = Integer.toString(backups.size());
             backups.add(VolumeSnapshot.newBuilder()
                     .setId(id)
                     .addAllSwarmBackupIds(backupIds)
+                    .setLacksVolumes(lacksVolumes)
                     .build());
             writes.add("save " + id + " "
                     + new BackupContent(id, backup)

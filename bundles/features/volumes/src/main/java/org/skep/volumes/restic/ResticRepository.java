@@ -39,6 +39,8 @@ public final class ResticRepository {
 
     private static final String SWARM_BACKUP_TAG = "swarm-backup-";
 
+    private static final String LACKS_TAG = "lacks-";
+
     private static final String OPERATOR_TAG = "operator-";
 
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(40);
@@ -96,6 +98,7 @@ public final class ResticRepository {
                                     .findFirst()
                                     .orElse(""))
                             .addAllSwarmBackupIds(tags(fields, SWARM_BACKUP_TAG).toList())
+                            .setLacksVolumes(tags(fields, LACKS_TAG).anyMatch("volumes"::equals))
                             .setTime(Times.timestamp(
                                     OffsetDateTime.parse(fields.get("time")).toInstant()))
                             .build())
@@ -164,13 +167,30 @@ public final class ResticRepository {
                 "try again when that restic process has finished; if its host was lost, the lock expires 30 minutes after the loss");
     }
 
-    /** Saves the directory itself instead of its entries, so that its owner and mode are saved too. */
     public VolumeBackupStepResult save(Path directory, String series, List<String> swarmBackupIds, String operator)
+            throws InterruptedException {
+        return saveTagged(directory, series, swarmBackupIds, operatorTag(operator));
+    }
+
+    /** Like {@link #save}, for the state of a swarm. */
+    public VolumeBackupStepResult saveState(
+            Path directory, String series, List<String> swarmBackupIds, boolean lacksVolumes)
+            throws InterruptedException {
+        return saveTagged(
+                directory,
+                series,
+                swarmBackupIds,
+                lacksVolumes ? Optional.of(LACKS_TAG + "volumes") : Optional.empty());
+    }
+
+    /** Saves the directory itself instead of its entries, so that its owner and mode are saved too. */
+    private VolumeBackupStepResult saveTagged(
+            Path directory, String series, List<String> swarmBackupIds, Optional<String> tag)
             throws InterruptedException {
         List<String> tags =
                 new ArrayList<>(List.of((swarmBackupIds.isEmpty() ? SERIES_TAG : SWARM_SERIES_TAG) + series));
         swarmBackupIds.forEach(id -> tags.add(SWARM_BACKUP_TAG + id));
-        operatorTag(operator).ifPresent(tags::add);
+        tag.ifPresent(tags::add);
         // The JSON output of restic 0.14 leaves out why a file could not be read.
         Result result = run(
                 directory.getParent(),
