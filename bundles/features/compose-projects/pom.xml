@@ -36,5 +36,10 @@
       <artifactId>org.skep.control.api</artifactId>
       <type>test-jar</type>
     </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

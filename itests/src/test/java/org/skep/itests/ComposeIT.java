@@ -129,6 +129,10 @@ class ComposeIT {
         assertThat(compose("run", "--rm", "-T", "box", "nosuchcmd").expect(127).err())
                 .contains("nosuchcmd");
 
+        compose("run", "-d", "--rm", "--name", "skeptest-brief", "box", "true").expectSuccess();
+        await().atMost(TIMEOUT)
+                .until(() -> node.skep("service", "ls").expectSuccess(), list -> !list.contains("skeptest-brief"));
+
         compose("exec", "box", "touch", "/written").expectSuccess();
         compose("stop", "box").expectSuccess();
         assertThat(container("box")).isEmpty();

@@ -58,7 +58,6 @@ public record OneOffRunner(
         boolean quiet = false;
         new StackConvergence(control, clock, session, ProjectDeployer.UNTIL_RUNNING)
                 .await(project.name(), deployer.start(changes, /* forceRecreate= */ false), quiet);
-        new ProjectServices(control, project.name()).removeExitedOneOffs();
         String serviceId =
                 control.services().create(spec, Requesters.of(session)).getId();
         if (oneOff.detach()) {

@@ -68,7 +68,7 @@ public record OneOffSpec(
                 .filter(label -> label.startsWith(OPTION_LABEL_PREFIX))
                 .forEach(label -> spec.getAnnotationsBuilder().removeLabels(label));
         if (autoRemove && detach) {
-            spec.getAnnotationsBuilder().putLabels(ProjectServices.AUTO_REMOVE_LABEL, "");
+            spec.getAnnotationsBuilder().putLabels(OneOffRemover.LABEL, "");
         }
         spec.getReplicatedBuilder().setReplicas(1);
         if (!servicePorts) {

@@ -31,9 +31,6 @@ import org.skep.protocol.Times;
 /** Looks up the deployed services and tasks of this node's project by the names in its Compose files. */
 public record ProjectServices(Control control, String project) {
 
-    /** Marks a detached one-off command that is to be removed after it exits. */
-    static final String AUTO_REMOVE_LABEL = "com.docker.compose.oneoff.rm";
-
     List<Service> all() {
         return ProjectOwnership.of(control, project).own().stream()
                 .sorted(Comparator.comparing(this::name))
@@ -70,32 +67,6 @@ public record ProjectServices(Control control, String project) {
                 .filter(service ->
                         !names.isEmpty() || !service.getSpec().getAnnotations().containsLabels(Stacks.ONE_OFF_LABEL))
                 .toList();
-    }
-
-    /**
-     * Removes the services of exited one-off commands that ran with {@code --detach --rm}. No client waits for such a
-     * command, so the next {@code compose run} removes its service.
-     */
-    void removeExitedOneOffs() {
-        for (Service service : all()) {
-            if (service.getSpec().getAnnotations().containsLabels(AUTO_REMOVE_LABEL)) {
-                List<Task> tasks = control.tasks().ofService(service.getId());
-                if (!tasks.isEmpty() && tasks.stream().noneMatch(TaskStatuses::isLive)) {
-                    removeIfPresent(service);
-                }
-            }
-        }
-    }
-
-    /** Ignores a missing service, because another command may remove the service concurrently. */
-    private void removeIfPresent(Service service) {
-        try {
-            control.services().remove(service.getId());
-        } catch (SkepException e) {
-            if (!e.code().equals(ErrorCodes.NOT_FOUND)) {
-                throw e;
-            }
-        }
     }
 
     /** Returns the services that the files do not define. A one-off command belongs to the service that it ran. */

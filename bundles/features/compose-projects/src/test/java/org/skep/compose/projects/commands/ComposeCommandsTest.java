@@ -995,7 +995,7 @@ class ComposeCommandsTest {
     }
 
     @Test
-    void runRemovesExitedDetachedCommands() throws IOException {
+    void runMarksADetachedCommandForRemovalOnlyWithRm() throws IOException {
         given("services: {web: {image: web}}");
         printed(
                 new ComposeRun(control, List::of, List.of(images), builds(), CLOCK),
@@ -1004,22 +1004,13 @@ class ComposeCommandsTest {
                 "--name",
                 "first",
                 "web");
-        printed(
-                new ComposeRun(control, List::of, List.of(images), builds(), CLOCK),
-                "-d",
-                "--rm",
-                "--name",
-                "second",
-                "web");
-        assertThat(control.services).hasSize(2);
-
-        task(control.services().get("first"), 1, TaskState.COMPLETE);
-        task(control.services().get("second"), 1, TaskState.RUNNING);
-        printed(new ComposeRun(control, List::of, List.of(images), builds(), CLOCK), "-d", "--name", "third", "web");
+        printed(new ComposeRun(control, List::of, List.of(images), builds(), CLOCK), "-d", "--name", "second", "web");
 
         assertThat(control.services)
+                .filteredOn(
+                        service -> service.getSpec().getAnnotations().containsLabels("com.docker.compose.oneoff.rm"))
                 .extracting(service -> service.getSpec().getAnnotations().getName())
-                .containsExactly("second", "third");
+                .containsExactly("first");
     }
 
     @Test
