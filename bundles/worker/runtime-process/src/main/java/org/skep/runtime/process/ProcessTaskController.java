@@ -191,7 +191,7 @@ final class ProcessTaskController implements TaskController {
 
     /**
      * Kills the process group only while the group leader is alive, because only then is the group known to belong to
-     * this task. The supervisor cleans up a group that outlives its leader.
+     * this task. When the leader has exited, the supervisor kills all remaining descendants.
      */
     private void killProcessGroup() throws InterruptedException {
         Optional<ProcessIdentity> alive = liveProcess();

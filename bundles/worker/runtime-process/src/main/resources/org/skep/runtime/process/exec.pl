@@ -45,6 +45,7 @@ read_overrides();
 $SIG{TERM} = \&kill_command;
 $SIG{PIPE} = 'IGNORE';
 pipe(my $wakeup_read, my $wakeup_write) or fail("cannot create a pipe: $!");
+nonblocking($wakeup_write);
 $SIG{CHLD} = sub { syswrite($wakeup_write, '.') };
 launch();
 kill_command() if $kill_requested;
@@ -82,6 +83,7 @@ sub nonblocking {
 sub launch {
     pipe(my $error_read, my $error_write) or fail("cannot create a pipe: $!");
     my ($redirect, @child_handles) = $spec{terminal} ? terminal() : pipes();
+    adopt_orphans();
     $pid = fork();
     fail("cannot fork: $!") unless defined $pid;
     if (!$pid) {
@@ -140,14 +142,13 @@ sub pump {
     # Handle the frames that arrived together with the settings.
     handle_frames();
     while (1) {
-        if (!defined $status && waitpid($pid, POSIX::WNOHANG) == $pid) {
-            $status = $?;
-            # A process that left the session may keep the output pipes open forever.
-            kill 'KILL', -$pid;
+        if (!defined $status && defined($status = reap($pid))) {
+            kill_descendants($pid);
+            # A process that cannot be killed may keep the output pipes open forever.
             $deadline = time() + 2;
         }
         if (defined $status && (!%outputs || time() > $deadline)) {
-            $unsent .= frame('x', ($status & 127) ? 128 + ($status & 127) : $status >> 8);
+            $unsent .= frame('x', exit_code($status));
             last;
         }
         my ($read, $write) = ('', '');

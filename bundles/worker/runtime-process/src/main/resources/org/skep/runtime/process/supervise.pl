@@ -10,7 +10,7 @@
 # and timestamp their lines without losing any.
 use strict;
 use warnings;
-use Fcntl qw(:flock O_WRONLY O_CREAT O_APPEND);
+use Fcntl qw(:flock O_WRONLY O_CREAT O_APPEND O_NONBLOCK F_SETFL);
 use POSIX ();
 
 my $MAX_LINE = 16384;
@@ -22,16 +22,24 @@ my $spec_error = read_spec("$dir/spec");
 fail($spec_error) if $spec_error;
 my $hires = eval { require Time::HiRes; 1 };
 
-if ($mode eq 'probe') {
-    my $problem = become_task(@command);
-    print "$problem\n";
-    exit 126;
-}
-start();
+$mode eq 'probe' ? probe() : start();
 
 sub fail {
     print "$_[0]\n";
     exit 1;
+}
+
+sub probe {
+    adopt_orphans();
+    my $pid = fork() // exit 126;
+    if (!$pid) {
+        become_task(@command);
+        POSIX::_exit(126);
+    }
+    waitpid($pid, 0);
+    my $status = $?;
+    kill_descendants($pid);
+    exit exit_code($status);
 }
 
 sub start {
@@ -60,6 +68,7 @@ sub supervise {
     my ($result_write, $starter) = @_;
     pipe(my $out, my $task_out) && pipe(my $err, my $task_err) && pipe(my $error_read, my $error_write)
         or report_and_exit($result_write, "cannot create a pipe: $!");
+    adopt_orphans();
     my $pid = fork();
     report_and_exit($result_write, "cannot fork: $!") unless defined $pid;
     if (!$pid) {
@@ -78,7 +87,7 @@ sub supervise {
     }
     # The starter is still waiting, unless the start was interrupted.
     if (getppid() != $starter) {
-        kill 'KILL', -$pid;
+        kill_descendants($pid);
         exit 1;
     }
     chdir '/';
@@ -88,9 +97,7 @@ sub supervise {
     write_with_retry("$dir/running", join("\n", identity($pid), identity($$), boot_id()) . "\n");
     close $result_write;
 
-    my $status = pump($pid, $out, $err);
-    my $code = ($status & 127) ? 128 + ($status & 127) : $status >> 8;
-    write_exit_code($code);
+    write_exit_code(exit_code(pump($pid, $out, $err)));
 }
 
 sub report_and_exit {
@@ -110,13 +117,14 @@ sub pump {
     my $ready = 1;
     # A self-pipe wakes select if the child exits between waitpid and select.
     pipe(my $wakeup_read, my $wakeup_write);
+    # The handler must not block if many orphans exit while nothing reads the pipe.
+    fcntl($wakeup_write, F_SETFL, O_NONBLOCK);
     local $SIG{CHLD} = sub { syswrite($wakeup_write, '.') };
     while (1) {
-        if (!defined $status && waitpid($pid, POSIX::WNOHANG) == $pid) {
-            $status = $?;
+        if (!defined $status && defined($status = reap($pid))) {
             # As in a container, all processes end when the main process exits.
-            kill 'KILL', -$pid;
-            # A process that left the group may keep the pipes open forever.
+            kill_descendants($pid);
+            # A process that cannot be killed may keep the pipes open forever.
             $deadline = time() + 2;
         }
         last if defined $status && (!%handle || time() > $deadline);
@@ -203,11 +211,7 @@ sub timestamp {
 
 sub identity {
     my ($pid) = @_;
-    open(my $in, '<', "/proc/$pid/stat") or return "$pid 0";
-    # Read the whole file, because a process name may contain a line break.
-    my $stat = do { local $/; <$in> };
-    $stat =~ s/^.*\) //s;
-    return "$pid " . (split / /, $stat)[19];
+    return "$pid " . ((stat_fields($pid))[19] // 0);
 }
 
 sub boot_id {

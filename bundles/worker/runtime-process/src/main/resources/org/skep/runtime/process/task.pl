@@ -1,6 +1,8 @@
-# Shared by supervise.pl and exec.pl: reads DIR/spec, and executes a command with the task's settings.
+# Shared by supervise.pl and exec.pl: reads DIR/spec, executes a command with the task's settings, and ends the
+# command's descendants.
 use strict;
 use warnings;
+use Config;
 use Fcntl qw(O_RDONLY O_NOFOLLOW O_NONBLOCK);
 use POSIX ();
 
@@ -103,6 +105,58 @@ sub group_id {
     my ($group) = @_;
     return $group if $group =~ /^\d+$/;
     return scalar getgrnam($group);
+}
+
+# Makes this process the parent of each descendant whose parent exits. Unlike a cgroup, a subreaper needs no privileges.
+sub adopt_orphans {
+    # Perl has no prctl function, and the number of the system call depends on the architecture.
+    my %prctl = ('x86_64' => 157, 'aarch64|riscv|loongarch' => 167, 'powerpc|ppc' => 171, 'i\d86|arm|s390' => 172);
+    my ($architecture) = grep { $Config{archname} =~ /^(?:$_)/ } keys %prctl or return;
+    my $PR_SET_CHILD_SUBREAPER = 36;
+    syscall($prctl{$architecture}, $PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);
+}
+
+# Reaps the children that have exited. Returns the wait status of the process $pid if that process is among them.
+sub reap {
+    my ($pid) = @_;
+    while ((my $exited = waitpid(-1, POSIX::WNOHANG)) > 0) {
+        return $? if $exited == $pid;
+    }
+    return undef;
+}
+
+# Kills the process group of the command $pid, and then all other descendants. Each round kills only children, whose
+# PIDs cannot be reused before this process reaps them. Their children are the children of the next round.
+sub kill_descendants {
+    my ($pid) = @_;
+    kill 'KILL', -$pid;
+    # A process may be blocked in the kernel, or belong to another user.
+    my $deadline = time() + 5;
+    while ((my $exited = waitpid(-1, POSIX::WNOHANG)) >= 0 && time() <= $deadline) {
+        next if $exited;
+        kill 'KILL', children();
+        select(undef, undef, undef, 0.005);
+    }
+}
+
+sub children {
+    opendir(my $processes, '/proc') or return;
+    return grep { /^\d+$/ && ((stat_fields($_))[1] // 0) == $$ } readdir $processes;
+}
+
+# Returns the fields of /proc/PID/stat that follow the process name.
+sub stat_fields {
+    my ($pid) = @_;
+    open(my $in, '<', "/proc/$pid/stat") or return;
+    # Read the whole file, because a process name may contain a line break.
+    my $stat = do { local $/; <$in> } // '';
+    $stat =~ s/^.*\) //s;
+    return split / /, $stat;
+}
+
+sub exit_code {
+    my ($status) = @_;
+    return ($status & 127) ? 128 + ($status & 127) : $status >> 8;
 }
 
 1;

@@ -201,7 +201,9 @@ class ProcessExecTest {
     void killsCommandAndChildrenOnClose() throws Exception {
         run(ContainerConfig.of("none"));
         RecordingExec recorded = new RecordingExec();
-        Exec exec = task.exec(shell("sleep 1000 & echo $$ $!; wait"), recorded);
+        Exec exec = task.exec(
+                shell("sleep 1000 & child=$!; setsid sh -c \"echo $$ $child \\$\\$; exec sleep 1000\" & wait"),
+                recorded);
         eventually(
                 "the command runs", () -> recorded.text(LogSink.Stream.STDOUT).endsWith("\n"));
         List<Long> processes = List.of(

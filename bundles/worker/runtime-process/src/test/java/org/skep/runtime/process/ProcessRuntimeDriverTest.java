@@ -319,6 +319,57 @@ class ProcessRuntimeDriverTest extends ExecContract {
                 () -> ProcessHandle.of(child).filter(ProcessHandle::isAlive).isEmpty());
     }
 
+    /** The task has a child in a new session, an orphan, and a grandchild in a new session below an orphan. */
+    @ParameterizedTest
+    @ValueSource(strings = {"stop", "kill", "exit"})
+    void noDescendantOutlivesItsTask(String ending) throws Exception {
+        TaskController controller = running(task(shell("""
+                setsid sh -c 'echo $$; exec sleep 300' &
+                (setsid sh -c 'echo $$; exec env -i sleep 300 >&- 2>&-' &)
+                (setsid sh -c 'setsid sh -c "echo \\$\\$; exec sleep 300" & wait' &)
+                until [ -e %s ]; do sleep 0.05; done
+                exit 4
+                """.formatted(stateDir.resolve("end")))));
+        eventually("the descendants run", () -> log(controller, ALL).size() == 3);
+        List<ProcessHandle> descendants = log(controller, ALL).stream()
+                .map(pid -> ProcessHandle.of(Long.parseLong(pid)).orElseThrow())
+                .toList();
+        try {
+            switch (ending) {
+                case "stop" -> controller.stop();
+                case "kill" -> controller.kill();
+                default -> Files.createFile(stateDir.resolve("end"));
+            }
+
+            assertThat(exit(controller).code())
+                    .isEqualTo(Map.of("stop", 143, "kill", 137, "exit", 4).get(ending));
+            assertThat(descendants).noneMatch(ProcessHandle::isAlive);
+        } finally {
+            descendants.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    @Test
+    void reapsAnOrphanWithoutEndingTheTask() throws Exception {
+        TaskController controller = running(task(shell("(sh -c 'sleep 0.1; echo $$; exit 7' &); exec sleep 300")));
+        eventually("the orphan has run", () -> !log(controller, ALL).isEmpty());
+        Path orphan = Path.of("/proc", log(controller, ALL).get(0));
+
+        eventually("the orphan is reaped", () -> !Files.exists(orphan));
+        controller.stop();
+        assertThat(exit(controller).code()).isEqualTo(143);
+    }
+
+    @Test
+    void healthCheckLeavesNoProcess() throws Exception {
+        Path file = stateDir.resolve("pid");
+        String check = "[ -e %1$s ] || { setsid sleep 300 & echo $! > %1$s; }".formatted(file);
+        running(task(shell("exec sleep 300").healthCheck(health(List.of("CMD-SHELL", check), Duration.ZERO))));
+        long pid = Long.parseLong(Files.readString(file).strip());
+
+        assertThat(ProcessHandle.of(pid).filter(ProcessHandle::destroyForcibly)).isEmpty();
+    }
+
     @Test
     void sendsConfiguredStopSignal() throws Exception {
         TaskController controller = running(task(shell("trap 'exit 9' USR1; echo up; while :; do sleep 0.05; done")
