@@ -11,14 +11,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.SkepException;
 import org.skep.api.command.StackScope;
+import org.skep.api.monitor.DashboardRoute;
 import org.skep.api.monitor.History;
 import org.skep.control.Control;
 import org.skep.control.access.Permission;
@@ -62,6 +66,7 @@ public final class DashboardHandler {
     private final PluginPanels panels;
     private final DashboardCommandHandler commands;
     private final ConsoleSessions consoles;
+    private final List<DashboardRoute> routes = new CopyOnWriteArrayList<>();
     private volatile boolean deactivated;
 
     @Activate
@@ -81,6 +86,15 @@ public final class DashboardHandler {
         this.panels = panels;
         commands = new DashboardCommandHandler(commandRunner, panels);
         consoles = new ConsoleSessions(commandRunner);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void bindRoute(DashboardRoute route) {
+        routes.add(route);
+    }
+
+    void unbindRoute(DashboardRoute route) {
+        routes.remove(route);
     }
 
     /**
@@ -220,10 +234,16 @@ public final class DashboardHandler {
         return findSessionId(exchange)
                 .flatMap(sessions::findLogin)
                 .filter(this::hasAccess)
-                .map(login -> new DashboardUser(
-                        login.user(),
-                        () -> users.requireRole(login),
-                        exchange.caller().origin()));
+                .map(login -> new DashboardUser(login.user(), () -> users.requireRole(login), origin(exchange)));
+    }
+
+    /** Returns the client's address that a proxy confirms, or else the address of the connection. */
+    private String origin(Exchange exchange) {
+        return exchange.header(DashboardRoute.CLIENT_HEADER)
+                .flatMap(header -> routes.stream()
+                        .flatMap(route -> route.clientAddress(header).stream())
+                        .findFirst())
+                .orElseGet(exchange.caller()::origin);
     }
 
     /** Checks the permission again while a response is streaming. */

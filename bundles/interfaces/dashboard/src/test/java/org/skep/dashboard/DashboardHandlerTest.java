@@ -35,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.command.Role;
 import org.skep.api.monitor.Cell;
+import org.skep.api.monitor.DashboardRoute;
 import org.skep.api.monitor.DashboardSection;
 import org.skep.api.monitor.Panel;
 import org.skep.api.node.NodeConfig;
@@ -65,6 +66,7 @@ class DashboardHandlerTest {
     private final HttpClient client = HttpClient.newHttpClient();
     private final DashboardSessionStore sessions = new DashboardSessionStore();
     private final List<String> executedCommands = new ArrayList<>();
+    private final List<String> origins = new ArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final PluginServices<Panel> panels = new PluginServices<>(Duration.ofMinutes(1));
     private final PluginServices<DashboardSection> sections = new PluginServices<>(Duration.ofMinutes(1));
@@ -94,14 +96,26 @@ class DashboardHandlerTest {
         listener = new DashboardListener(config, new BlockingHttpServer());
         Lines lines = this::run;
         // These tests do not read the cluster state.
-        listener.bindHandler(new DashboardHandler(
+        DashboardHandler handler = new DashboardHandler(
                 sessions,
                 new NodeUsers(users),
                 new StateBroadcaster(null, null),
                 null,
                 lines,
                 new MemoryBudget(),
-                new PluginPanels(panels, sections)));
+                new PluginPanels(panels, sections));
+        handler.bindRoute(new DashboardRoute() {
+            @Override
+            public Optional<String> url() {
+                return Optional.empty();
+            }
+
+            @Override
+            public Optional<String> clientAddress(String header) {
+                return Optional.of("203.0.113.7").filter(client -> header.equals(client + " signed"));
+            }
+        });
+        listener.bindHandler(handler);
         address = listener.open();
     }
 
@@ -109,6 +123,7 @@ class DashboardHandlerTest {
         if (arguments.contains("exec")) {
             closed.await();
         }
+        origins.add(caller.origin());
         executedCommands.add(caller.user() + " as " + caller.role().get() + ": " + arguments);
         try {
             caller.out().write("<b>done</b>\n".getBytes(StandardCharsets.UTF_8));
@@ -161,6 +176,19 @@ class DashboardHandlerTest {
         assertThat(send("GET", "/", "", "If-None-Match", tag).statusCode()).isEqualTo(304);
         assertThat(send("GET", "/app.js", "").headers().firstValue("Content-Type"))
                 .contains("text/javascript; charset=utf-8");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Skep-Client, 203.0.113.7 signed, 203.0.113.7",
+        "Skep-Client, 203.0.113.7, 127.0.0.1:",
+        "X-Forwarded-For, 203.0.113.7, 127.0.0.1:"
+    })
+    void commandHasTheClientsAddressOnlyIfARouteConfirmsIt(String header, String value, String origin)
+            throws Exception {
+        send("POST", "/run", "service\0scale\0web=3", "Cookie", signIn("alice"), "Skep-Page", "1", header, value);
+
+        assertThat(origins).singleElement().asString().startsWith(origin);
     }
 
     @Test

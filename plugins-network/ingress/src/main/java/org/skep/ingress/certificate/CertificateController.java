@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Component;
 import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.SecretValue;
@@ -37,6 +38,8 @@ public final class CertificateController implements Controller {
     private static final int MAX_UNUSED_CERTIFICATES = 500;
 
     private final WorkQueue queue = new WorkQueue(CertificateInfo::changed);
+
+    private final TemporaryCertificates temporary = new TemporaryCertificates();
 
     /** When the ACME certificates that no site uses expire, by host name. */
     private final Map<String, Instant> unusedExpiries = new HashMap<>();
@@ -77,8 +80,11 @@ public final class CertificateController implements Controller {
                 store(swarm, info, issued);
             }
         }
+        Optional<Duration> temporaryDelay = temporary.reconcile(swarm, MAX_CERTIFICATES_PER_CALL);
         // The stored certificates cause the next call.
-        return delay.map(next -> due.isEmpty() && next.compareTo(INTERVAL) < 0 ? next : INTERVAL);
+        return Stream.concat(delay.stream(), temporaryDelay.stream())
+                .min(Comparator.naturalOrder())
+                .map(next -> due.isEmpty() && next.compareTo(INTERVAL) < 0 ? next : INTERVAL);
     }
 
     private static boolean isDue(CertificateInfo info, SwarmView view, Instant now) {
@@ -90,7 +96,7 @@ public final class CertificateController implements Controller {
         };
     }
 
-    private static InternalAuthority authority(Swarm swarm) throws InterruptedException {
+    static InternalAuthority authority(Swarm swarm) throws InterruptedException {
         return swarm.compute(tx -> {
             InternalAuthority authority =
                     InternalAuthority.of(tx).orElseGet(() -> InternalAuthority.create(swarm.now()));

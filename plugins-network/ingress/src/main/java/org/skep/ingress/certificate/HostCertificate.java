@@ -26,6 +26,10 @@ public record HostCertificate(
     public static final ResourceType<HostCertificate> TYPE =
             ResourceType.of("certificate", HostCertificate.class).deliveredToNodes();
 
+    /** A certificate of the internal CA, for a site that does not have the required certificate yet. */
+    public static final ResourceType<HostCertificate> TEMPORARY =
+            ResourceType.of("temporary-certificate", HostCertificate.class).deliveredToNodes();
+
     static final String INTERNAL = "internal";
     static final String SECRET = "secret";
 

@@ -290,7 +290,7 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
     }
 
     /** The dashboard accepts only loopback host names and origins, so the proxy checks the origin in its place. */
-    private String dashboard() {
+    private String dashboard() throws IOException {
         String server = options.dashboard().isEmpty() ? "" : "    server local " + options.dashboard() + "\n";
         String rules = """
                     acl has_origin req.fhdr(origin) -m found
@@ -303,6 +303,7 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
                     http-request set-header host localhost
                     http-response replace-header set-cookie (.*) "\\1; Secure"
                 """;
-        return "backend " + DASHBOARD_BACKEND + "\n" + rules + server;
+        return "backend " + DASHBOARD_BACKEND + "\n" + rules
+                + ClientSignature.of(files).rules() + server;
     }
 }

@@ -87,14 +87,12 @@ record OptionRules(ProxyFiles files) {
                 """;
     }
 
-    /** A site that waits for its certificate does not ask for a password, which would be sent in clear text. */
     private static String password() {
         return """
                     acl has_auth var(txn.options),field(2,|) -m len gt 1
                     acl no_passwords var(txn.options),field(2,|) -m str @NO_PASSWORDS@
-                    acl awaits_certificate var(txn.site),field(1,|) -m str pending
                     http-request deny status 503 content-type text/plain string "The password cannot be checked.\\n" \
-                if no_passwords || has_auth awaits_certificate !is_https
+                if no_passwords
                     http-request set-var-fmt(txn.login) \
                 "%[var(txn.options),field(2,|)]%[req.fhdr(authorization),word(2,' ')]" if has_auth
                     http-request set-var(txn.login_status) int(200) \

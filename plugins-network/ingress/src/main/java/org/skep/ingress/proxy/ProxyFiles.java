@@ -83,7 +83,16 @@ record ProxyFiles(Path directory) {
 
     /** Returns the secret that starts each of the proxy's log lines, so that other local programs cannot add lines. */
     String logToken() throws IOException {
-        Path file = directory.resolve("log-token");
+        return secret("log-token");
+    }
+
+    /** Returns the key of {@link ClientSignature}. */
+    String dashboardKey() throws IOException {
+        return secret("dashboard-key");
+    }
+
+    private String secret(String name) throws IOException {
+        Path file = directory.resolve(name);
         if (!Files.exists(file)) {
             DurableFile.write(file, UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8));
         }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -84,15 +85,17 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     private final List<Runnable> subscriptions = new ArrayList<>();
     private final ScheduledExecutorService thread = Threads.scheduler("skep-ingress");
 
-    // The first six fields are null until the node has received the resources.
+    // The first seven fields are null until the node has received the resources.
     private volatile List<ProxySettings> settings;
     private volatile Map<String, Site> sites;
     private volatile Map<String, HostCertificate> certificates;
+    private volatile Map<String, HostCertificate> temporaryCertificates;
     private volatile List<Passwords> passwords;
     private volatile List<Maintenance> maintenance;
     private volatile Map<String, CanarySplit> splits;
     private volatile Optional<String> driverSource = Optional.empty();
     private volatile Optional<NetworkMap> appliedMap = Optional.empty();
+    private volatile Optional<ClientSignature> clientSignature = Optional.empty();
     private volatile boolean departed;
     private volatile boolean starting = true;
     private volatile Collection<Server> remoteServers = List.of();
@@ -135,6 +138,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
         watch(Maintenance.TYPE, all -> maintenance = values(all));
         watch(CanarySplit.TYPE, all -> splits = byName(all));
         watch(HostCertificate.TYPE, all -> certificates = byName(all));
+        watch(HostCertificate.TEMPORARY, all -> temporaryCertificates = byName(all));
         SwarmNetworks.Follower follower = networks.follow(this::scheduleUpdate, () -> appliedMap);
         subscriptions.add(follower::close);
     }
@@ -223,6 +227,11 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
                 .map(site -> "https://" + site.host() + HaproxyConfig.httpsPortSuffix(selected.httpsPort())));
     }
 
+    @Override
+    public Optional<String> clientAddress(String header) {
+        return clientSignature.flatMap(signature -> signature.verify(header));
+    }
+
     /** Returns the settings, if this node must run the proxy. */
     private Optional<ProxySettings> selectedSettings() {
         List<ProxySettings> received = settings;
@@ -295,7 +304,8 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     private void update() {
         updateScheduled.set(false);
         startChecks();
-        boolean received = Stream.of(settings, sites, certificates, passwords, maintenance, splits)
+        boolean received = Stream.of(
+                        settings, sites, certificates, temporaryCertificates, passwords, maintenance, splits)
                 .allMatch(Objects::nonNull);
         if (!departed && !(received && networks.isCurrent())) {
             return;
@@ -328,7 +338,10 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
         Map<String, Site> current = sites;
         ProxyInputs.Common common =
                 new ProxyInputs.Common(selected, map, sourceAddress(), splits, passwords, maintenance);
-        plan.update(new ProxyInputs(common, current, certificates));
+        clientSignature = Optional.of(ClientSignature.of(files()));
+        Map<String, HostCertificate> available = new HashMap<>(temporaryCertificates);
+        available.putAll(certificates);
+        plan.update(new ProxyInputs(common, current, available));
         Optional<String> unreachable = plan.findUnreachableService();
         // The settings exist only together with sites, but their watch may report first.
         boolean complete = !current.isEmpty() && unreachable.isEmpty();

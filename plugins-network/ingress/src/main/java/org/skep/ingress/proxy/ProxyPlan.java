@@ -89,13 +89,12 @@ final class ProxyPlan {
         }
         hosts.replace(
                 host,
-                site.map(found ->
-                                Map.of(host, hostValue(found, served.isPresent(), options.containsKey(RuleMap.PATHS))))
+                site.map(found -> Map.of(host, hostValue(found, options.containsKey(RuleMap.PATHS))))
                         .orElse(Map.of()));
     }
 
-    private String hostValue(Site site, boolean hasCertificate, boolean checksPaths) {
-        String scheme = hasCertificate ? "https" : site.tls().enabled() ? "pending" : "http";
+    private String hostValue(Site site, boolean checksPaths) {
+        String scheme = site.tls().enabled() ? "https" : "http";
         String thumbprint =
                 site.tls().equals(Tls.ACME) ? inputs.common().settings().accountThumbprint() : "";
         return String.join(
@@ -162,8 +161,8 @@ final class ProxyPlan {
     }
 
     /**
-     * Returns {@code SCHEME|THUMBPRINT|HOST|PATHS} by host name. The scheme is {@code pending} until a site with TLS has
-     * a certificate. The thumbprint is a hyphen unless the host uses ACME. The last field is {@code checked} if the host
+     * Returns {@code SCHEME|THUMBPRINT|HOST|PATHS} by host name. The thumbprint is a hyphen unless the host uses
+     * ACME. The last field is {@code checked} if the host
      * has entries in {@link RuleMap#PATHS}.
      */
     SharedMap<String> hosts() {

@@ -167,6 +167,46 @@ class CertificateTest {
         assertThat(conditions.conditions()).extracting(Condition::type).containsExactly("certificate-expiring");
     }
 
+    private HostCertificate temporary() {
+        return swarm.view().get(HostCertificate.TEMPORARY, HOST).orElseThrow();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"acme", "secret:missing"})
+    void siteHasATemporaryCertificateUntilItsOwnExists(String tls) throws Exception {
+        deploy(",tls=" + tls);
+        X509Certificate root = Pem.certificates(
+                        InternalAuthority.of(swarm.view()).orElseThrow().certificate())
+                .get(0);
+        Pem.certificates(temporary().chain()).get(0).verify(root.getPublicKey());
+        assertThat(info().certificate()).isEmpty();
+
+        swarm.advance(Duration.ofDays(91));
+        assertThat(temporary().notAfter()).isAfter(swarm.now());
+
+        HostCertificate own = fromOtherCa(HOST, Duration.ofDays(30));
+        swarm.swarm().update(tx -> tx.put(HostCertificate.TYPE, HOST, own));
+        swarm.settle();
+        assertThat(swarm.view().resources(HostCertificate.TEMPORARY)).isEmpty();
+    }
+
+    @Test
+    void temporaryCertificateGivesWayToAWildcardAndEndsWithItsRoute() throws Exception {
+        deploy(",tls=acme");
+        HostCertificate issued = temporary();
+        HostCertificate wildcard = new HostCertificate(
+                "id", "https://ca.test", issued.chain(), issued.key(), issued.notBefore(), issued.notAfter());
+        swarm.swarm().update(tx -> tx.put(HostCertificate.TYPE, "*.test", wildcard));
+        swarm.settle();
+        assertThat(swarm.view().resources(HostCertificate.TEMPORARY)).isEmpty();
+
+        swarm.advance(Duration.ofDays(91));
+        assertThat(swarm.view().resources(HostCertificate.TEMPORARY)).hasSize(1);
+
+        swarm.removeService("web");
+        assertThat(swarm.view().resources(HostCertificate.TEMPORARY)).isEmpty();
+    }
+
     @Test
     void deletesTheKeyOfARemovedRoute() {
         deploy("");

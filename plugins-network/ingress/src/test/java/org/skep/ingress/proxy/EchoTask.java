@@ -40,6 +40,10 @@ final class EchoTask implements AutoCloseable {
         return new NetworkMap.Task(name, serviceId, name, name, "node", Map.of(), List.of(port), true);
     }
 
+    String address() {
+        return listener.getInetAddress().getHostAddress() + ":" + listener.getLocalPort();
+    }
+
     void awaitRequest(String start) {
         Eventually.eventually(
                 name + " receives " + start, () -> heads.stream().anyMatch(head -> head.startsWith(start)));

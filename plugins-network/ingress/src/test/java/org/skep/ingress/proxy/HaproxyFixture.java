@@ -106,7 +106,7 @@ abstract class HaproxyFixture {
     ProxyInputs inputs() {
         Map<String, Site> sites = new HashMap<>();
         bindings.forEach((host, all) ->
-                sites.put(host, new Site(host, all.get(0).route().tls().orElse(Tls.ACME), all)));
+                sites.put(host, new Site(host, all.get(0).route().tls().orElse(Tls.OFF), all)));
         String loopback = InetAddress.getLoopbackAddress().getHostAddress();
         NetworkMap.Host host = new NetworkMap.Host("node", "node", loopback, Map.of(), "");
         NetworkMap map = new NetworkMap("node", Map.of(), Map.of("node", host), Map.of(), Map.copyOf(tasks));

@@ -17,11 +17,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.testing.Requires;
+import org.skep.ingress.route.RouteParser;
+import org.skep.ingress.route.Site;
 
 @Requires(HAPROXY)
 class HaproxyTest extends HaproxyFixture {
@@ -40,23 +43,68 @@ class HaproxyTest extends HaproxyFixture {
         assertThat(get("www.a.test", "/x?q")).contains(" 308 ", "location: https://a.test/www/x?q");
         assertThat(get("b.test", "/")).startsWith("HTTP/1.1 404 ");
         assertThat(get("b.test", "/.skep/health")).startsWith("HTTP/1.1 200 ");
-        assertThat(get("a.test", "/.well-known/acme-challenge/t-1")).endsWith("\r\n\r\nt-1." + THUMBPRINT);
-        assertThat(get("a.test", "/.well-known/acme-challenge/t.1")).contains("first received");
+    }
+
+    @Test
+    void siteWithoutItsCertificateAnswersOnlyChallengesOverHttp() throws Exception {
+        route("web", "acme.test:80,tls=acme");
+        route("web", "internal.test:80,tls=internal");
+        route("web", "own.test:80,tls=secret:own");
+        apply();
+
+        for (String host : List.of("acme.test", "internal.test", "own.test")) {
+            assertThat(request(connect(httpPort), host, "/x?q", "X-Forwarded-Proto: https\r\n"))
+                    .contains(" 308 ", "location: https://" + host + ":" + httpsPort + "/x?q");
+        }
+        assertThat(get("acme.test", "/.well-known/acme-challenge/t-1")).endsWith("\r\n\r\nt-1." + THUMBPRINT);
+        assertThat(get("acme.test", "/.well-known/acme-challenge/t.1")).contains(" 308 ");
+    }
+
+    @Test
+    void signsTheAddressOfTheDashboardsClient() throws Exception {
+        bindings.put("ui.test", List.of(new Site.Binding("", "", RouteParser.parseDashboard("ui.test,tls=internal"))));
+        certificates.put("ui.test", authority.issue("ui.test", Instant.now()));
+        ProxyPlan plan = new ProxyPlan(first.address(), Optional.empty());
+        plan.update(inputs());
+        haproxy.apply(plan);
+        ClientSignature signature = ClientSignature.of(files);
+
+        String direct = clientHeader();
+        assertThat(signature.verify(direct)).contains("127.0.0.1");
+        assertThat(signature.verify(direct.replace("127.0.0.1", "127.0.0.2"))).isEmpty();
+        assertThat(signature.verify("127.0.0.1")).isEmpty();
+        assertThat(signature.verify("")).isEmpty();
+
+        trustedProxies = List.of("127.0.0.0/8");
+        plan.update(inputs());
+        haproxy.apply(plan);
+        assertThat(signature.verify(clientHeader())).contains("2001:db8::7");
+    }
+
+    private String clientHeader() throws Exception {
+        String forged = "Skep-Client: 192.0.2.1 x\r\nX-Forwarded-For: 2001:db8::7\r\n";
+        List<String> headers = request(connectWithTls("ui.test"), "ui.test", "/", forged)
+                .lines()
+                .filter(line -> line.startsWith("skep-client: "))
+                .toList();
+        assertThat(headers).hasSize(1);
+        return headers.get(0).substring("skep-client: ".length());
     }
 
     @Test
     void answersAChallengeOverHttps() throws Exception {
-        certificates.put("a.test", authority.issue("a.test", Instant.now()));
+        route("web", "b.test:80,tls=acme");
+        certificates.put("b.test", authority.issue("b.test", Instant.now()));
         apply();
 
-        assertThat(request(connectWithTls("a.test"), "a.test", "/.well-known/acme-challenge/t-1", ""))
+        assertThat(request(connectWithTls("b.test"), "b.test", "/.well-known/acme-challenge/t-1", ""))
                 .endsWith("\r\n\r\nt-1." + THUMBPRINT);
     }
 
     @ParameterizedTest
     @CsvSource({"HTTP_1_1, 1, 65536", "HTTP_1_1, 256, 240", "HTTP_2, 1, 65536", "HTTP_2, 256, 240"})
     void forwardsLargeHeadersInBothDirections(HttpClient.Version version, int count, int length) throws Exception {
-        route("web", "localhost:80");
+        route("web", "localhost:80,tls=acme");
         certificates.put("localhost", authority.issue("localhost", Instant.now()));
         apply();
         String value = "v".repeat(length);
@@ -147,7 +195,7 @@ class HaproxyTest extends HaproxyFixture {
         apply();
         List<Path> sockets = sockets();
 
-        route("api", "b.test:80");
+        route("api", "b.test:80,tls=acme");
         route("api", "grpc.test:80,protocol=h2c");
         certificates.put("b.test", authority.issue("b.test", Instant.now()));
         apply();

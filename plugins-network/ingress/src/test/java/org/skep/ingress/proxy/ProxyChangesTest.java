@@ -33,16 +33,16 @@ class ProxyChangesTest extends HaproxyFixture {
 
     @Test
     void aNewRouteAffectsOnlyItsOwnEntries() throws Exception {
-        IntStream.range(0, 100).forEach(n -> route("web", "host" + n + ".test:80"));
+        IntStream.range(0, 100).forEach(n -> route("web", "host" + n + ".test:80,tls=acme"));
         apply();
         ProxyInputs before = inputs();
 
-        route("web", "a.test/new:80");
-        certificates.put("a.test", authority.issue("a.test", Instant.now()));
+        route("web", "new.test:80,tls=acme");
+        certificates.put("new.test", authority.issue("new.test", Instant.now()));
 
-        assertThat(inputs().affectedHosts(before)).containsExactly("a.test");
-        assertThat(plan().routes().changedKeys()).containsExactly("a.test/new/");
-        assertThat(plan().hosts().changedKeys()).containsExactly("a.test");
+        assertThat(inputs().affectedHosts(before)).containsExactly("new.test");
+        assertThat(plan().routes().changedKeys()).containsExactly("new.test/");
+        assertThat(plan().hosts().changedKeys()).containsExactly("new.test");
         assertThat(plan().pools().changedKeys()).isEmpty();
         apply();
         assertThat(plan().hasChanges()).isFalse();
@@ -82,7 +82,7 @@ class ProxyChangesTest extends HaproxyFixture {
                 String address = host + pick(random, List.of("", "/api"));
                 bindings.getOrDefault(host, new ArrayList<>())
                         .removeIf(binding -> binding.route().address().equals(address));
-                route(service, address + ":80" + pick(random, OPTIONS));
+                route(service, address + ":80,tls=acme" + pick(random, OPTIONS));
             }
         }
     }

@@ -73,10 +73,10 @@ class RouteOptionsTest extends HaproxyFixture {
 
     @Test
     void asksForAPasswordOnlyOverHttps() throws Exception {
-        route("api", "b.test:80,auth=secret:b,hsts=true");
+        route("api", "b.test:80,tls=acme,auth=secret:b,hsts=true");
         passwords = List.of(users("b", "ann:pä ss"));
         apply();
-        assertThat(status(get("b.test", "/"))).as("without a certificate").isEqualTo(503);
+        assertThat(status(get("b.test", "/"))).as("without a certificate").isEqualTo(308);
         assertThat(get("b.test", "/.well-known/acme-challenge/t")).endsWith(THUMBPRINT);
 
         certificates.put("b.test", authority.issue("b.test", Instant.now()));
@@ -276,6 +276,9 @@ class RouteOptionsTest extends HaproxyFixture {
         assertThat(get("www.a.test", "/")).contains("first received");
         assertThat(status(get("x.y.a.test", "/"))).isEqualTo(404);
 
+        bindings.clear();
+        route("api", "*.a.test:80,tls=acme");
+        route("web", "www.a.test:80,tls=acme");
         HostCertificate issued = authority.issue("*.a.test", Instant.now());
         certificates.put(
                 "*.a.test",

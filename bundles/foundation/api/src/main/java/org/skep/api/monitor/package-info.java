@@ -1,5 +1,5 @@
 /** Metrics, history and dashboard content of plug-ins. */
-@Version("0.3.0")
+@Version("0.4.0")
 @Export
 package org.skep.api.monitor;
 

@@ -46,7 +46,8 @@ class TableRowLimitTest {
         long lines = print(2000, () -> {
             if (!checked[0]) {
                 checked[0] = true;
-                assertThatThrownBy(() -> CompletableFuture.supplyAsync(() -> print(1001, () -> {})).join())
+                assertThatThrownBy(() -> CompletableFuture.supplyAsync(() -> print(1001, () -> {}))
+                                .join())
                         .cause()
                         .isInstanceOf(SkepException.class)
                         .hasMessageContaining("other clients are using");
