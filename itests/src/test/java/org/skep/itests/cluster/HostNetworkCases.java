@@ -85,6 +85,34 @@ abstract class HostNetworkCases extends SharedSwarmCases {
     }
 
     @Test
+    void refusesARangeThatAnotherHostUses() {
+        VirtualHost second = hosts.get(2);
+        String config = "network create --config-only -o parent=eth0 --subnet 203.0.113.0/24 --ip-range %s office-eth";
+        hosts.get(1).skep(config.formatted("203.0.113.64/27")).expectSuccess();
+        second.skep(config.formatted("203.0.113.80/28")).expectSuccess();
+        swarm.skep("network create -d macvlan --scope swarm --config-from office-eth office");
+        String create = "service create -d --no-resolve-image --name on-%1$s --constraint node.hostname==%1$s"
+                + " --restart-delay 1s --network office web:v1";
+        swarm.skep(create.formatted("host1"));
+        swarm.awaitRunning("on-host1", 1);
+
+        swarm.skep(create.formatted("host2"));
+
+        SwarmFixture.eventually("the task is rejected", () -> swarm.skep("service ps --no-trunc on-host2")
+                .contains("range 203.0.113.80/28 overlaps the range 203.0.113.64/27 of node host1"));
+        assertThat(swarm.runningTasks("on-host2")).isEmpty();
+
+        swarm.skep("service rm on-host1");
+        swarm.awaitRunning("on-host2", 1);
+        swarm.skep("service rm on-host2");
+        SwarmFixture.eventually(
+                "the network is removed",
+                () -> hosts.get(1).skep("network rm office").status() == 0);
+        List.of(hosts.get(1), second)
+                .forEach(host -> host.skep("network rm office-eth").expectSuccess());
+    }
+
+    @Test
     @LongTest
     void removesALeftoverTemporaryNetworkAtStartup() {
         VirtualHost host = hosts.get(2);

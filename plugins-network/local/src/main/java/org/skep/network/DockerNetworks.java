@@ -38,7 +38,7 @@ public final class DockerNetworks implements EngineNetworks {
 
     private static final Logger LOG = LoggerFactory.getLogger(DockerNetworks.class);
 
-    private static final String NODE_LABEL = "org.skep.node";
+    static final String NODE_LABEL = "org.skep.node";
     static final String NETWORK_LABEL = "org.skep.network";
 
     /** Marks a network that stays after its last task. */
@@ -54,6 +54,9 @@ public final class DockerNetworks implements EngineNetworks {
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile SwarmMembership membership;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile LanRangeReporter lanRanges;
 
     private volatile SwarmMembership departed;
 
@@ -71,9 +74,9 @@ public final class DockerNetworks implements EngineNetworks {
     @Override
     public String ensure(NetworkDescription network, String driver) throws InterruptedException {
         try {
-            if (findOwned(network)
-                    .filter(found -> !ConfigOnlyNetwork.wasReplaced(engine, network, found))
-                    .isEmpty()) {
+            // A network with a configuration exists before its range is granted, so wait for a concurrent creation.
+            if (network.options().containsKey(NetworkOptions.CONFIG_FROM)
+                    || findOwned(network).isEmpty()) {
                 createOrReplace(network, driver);
             }
             return network.name();
@@ -135,7 +138,7 @@ public final class DockerNetworks implements EngineNetworks {
     }
 
     /** Replaces a network of the same name that is left over from a removed swarm network. */
-    private void create(NetworkDescription network, String driver) {
+    private void create(NetworkDescription network, String driver) throws InterruptedException {
         for (Network existing : engine.listNetworksCmd().exec()) {
             if (existing.getName().equals(network.name()) && !(isOwned(existing) && remove(existing.getId()))) {
                 throw SkepException.state(
@@ -144,8 +147,25 @@ public final class DockerNetworks implements EngineNetworks {
                         "remove that network from the engine, or use another network name");
             }
         }
-        command(network, driver).exec();
+        requireGrant(network, command(network, driver).exec().getId(), driver);
         LOG.info("Created network {}", network.name());
+    }
+
+    /** Removes the new network again, unless this host may use the network's addresses. */
+    private void requireGrant(NetworkDescription network, String id, String driver) throws InterruptedException {
+        LanRangeReporter reporter = lanRanges;
+        try {
+            if (reporter != null) {
+                reporter.requireGrant(network.name(), id, driver);
+            }
+        } catch (InterruptedException | RuntimeException e) {
+            boolean interrupted = Thread.interrupted();
+            remove(id);
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+            throw e;
+        }
     }
 
     private CreateNetworkCmd command(NetworkDescription network, String driver) {
@@ -215,13 +235,14 @@ public final class DockerNetworks implements EngineNetworks {
     boolean remove(String id) {
         try {
             engine.removeNetworkCmd(id).exec();
-            return true;
         } catch (NotFoundException e) {
-            return true;
+            LOG.debug("Network {} is already removed", id, e);
         } catch (DockerException e) {
             LOG.debug("Network {} is in use", id, e);
             return false;
         }
+        Optional.ofNullable(lanRanges).ifPresent(reporter -> reporter.onRemoved(id));
+        return true;
     }
 
     /** Lets the last task release a standalone network too, because this node leaves its swarm. */

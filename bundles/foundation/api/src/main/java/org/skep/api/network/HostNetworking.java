@@ -42,4 +42,9 @@ public interface HostNetworking {
     default Optional<String> findTrafficProblem() {
         return Optional.empty();
     }
+
+    /** Returns the ranges of this host's macvlan and ipvlan networks; empty if this service has no information. */
+    default Optional<List<LanRange>> lanRanges() {
+        return Optional.empty();
+    }
 }

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.osgi.annotation.versioning.ProviderType;
+import org.skep.api.network.LanRange;
 
 /** A node and its status. */
 @ProviderType
@@ -42,5 +43,10 @@ public interface NodeInfo {
     /** Returns the feature level of the node's version of Skep, for example 3 for version 0.3; 0 if it is unknown. */
     default int featureLevel() {
         return 0;
+    }
+
+    /** Returns the {@linkplain org.skep.api.network.HostNetworking#lanRanges ranges} that the node reported last. */
+    default Optional<List<LanRange>> lanRanges() {
+        return Optional.empty();
     }
 }

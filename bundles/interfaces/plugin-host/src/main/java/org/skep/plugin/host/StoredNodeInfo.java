@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.skep.api.network.LanRange;
 import org.skep.api.swarm.NodeInfo;
+import org.skep.protocol.HostNetworking;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.NodeRole;
@@ -65,6 +67,15 @@ record StoredNodeInfo(Node node) implements NodeInfo {
     @Override
     public List<String> networkWarnings() {
         return List.copyOf(node.getDescription().getNetworking().getWarningsList());
+    }
+
+    @Override
+    public Optional<List<LanRange>> lanRanges() {
+        return Optional.of(node.getDescription().getNetworking())
+                .filter(HostNetworking::hasLanRanges)
+                .map(networking -> networking.getLanRanges().getRangesList().stream()
+                        .map(range -> new LanRange(range.getEngineNetworkId(), range.getCidr()))
+                        .toList());
     }
 
     @Override

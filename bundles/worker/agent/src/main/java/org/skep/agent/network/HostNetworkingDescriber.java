@@ -7,9 +7,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.skep.api.network.HostRoutes;
+import org.skep.api.network.LanRange;
 import org.skep.api.node.NodeAddresses;
 import org.skep.protocol.HostNetworking;
 import org.skep.protocol.JoinedContainer;
+import org.skep.protocol.LanRanges;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +23,7 @@ public final class HostNetworkingDescriber {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostNetworkingDescriber.class);
     private static final int MAX_WARNINGS = 20;
+    private static final int MAX_LAN_RANGES = 256;
     private static final int MAX_LINE_LENGTH = 300;
 
     /**
@@ -76,6 +79,9 @@ public final class HostNetworkingDescriber {
                 .limit(MAX_WARNINGS)
                 .map(NetworkMapper::port)
                 .forEach(networking::addPortsTaken);
+        providers.stream()
+                .flatMap(provider -> provider.lanRanges().stream())
+                .forEach(ranges -> addLanRanges(networking.getLanRangesBuilder(), ranges));
         int containerBytes = 0;
         for (var container : containers) {
             JoinedContainer message = NetworkMapper.container(container);
@@ -85,6 +91,12 @@ public final class HostNetworkingDescriber {
             }
         }
         return networking.build();
+    }
+
+    private static void addLanRanges(LanRanges.Builder message, List<LanRange> ranges) {
+        ranges.stream().limit(MAX_LAN_RANGES).forEach(range -> message.addRangesBuilder()
+                .setEngineNetworkId(truncate(range.engineNetworkId()))
+                .setCidr(truncate(range.cidr())));
     }
 
     /**
