@@ -228,6 +228,9 @@ class ProcessServicesIT {
                         node.skep("service", "logs", "talk").expectSuccess().lines())
                 .filteredOn(line -> line.startsWith("talk.") && line.endsWith("| hello"))
                 .hasSize(2));
+
+        assertThat(node.skep("service", "prune-logs", "talk").expectSuccess()).contains("deleted: 2");
+        assertThat(node.skep("service", "logs", "talk").expect(1).err()).contains("no such service");
     }
 
     private String nodeId() {

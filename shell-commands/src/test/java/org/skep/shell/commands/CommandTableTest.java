@@ -50,6 +50,7 @@ class CommandTableTest extends CommandTable {
             OPERATOR  secret rollback
             OPERATOR  secret update
             OPERATOR  service create
+            OPERATOR  service prune-logs
             OPERATOR  service rm, service remove
             OPERATOR  service rollback
             OPERATOR  service scale

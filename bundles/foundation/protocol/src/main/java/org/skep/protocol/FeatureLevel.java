@@ -60,6 +60,9 @@ public final class FeatureLevel {
     /** The first level at which nodes store the volumes of an image in the source above those volumes. */
     public static final int NESTED_VOLUMES = 5;
 
+    /** The first level at which nodes delete archived logs on request. */
+    public static final int LOG_DELETION = 5;
+
     private FeatureLevel() {}
 
     /** Returns the lowest level of the managers among these nodes, but at most {@link #KNOWN}. */

@@ -10,6 +10,9 @@ public final class RemovedLogs {
     /** A container label. The value {@code false} keeps the task's log out of the archive. */
     public static final String ARCHIVE_LABEL = "org.skep.log-archive";
 
+    /** The length of an ID in tables. With shorter prefixes, a mistyped name could match an unrelated log. */
+    private static final int MIN_ID_PREFIX_LENGTH = 12;
+
     private static final LogAttr MARKER =
             LogAttr.newBuilder().setKey("org.skep.match").setValue("true").build();
 
@@ -19,6 +22,14 @@ public final class RemovedLogs {
     public static boolean areSelectedBy(LogSelector selector) {
         return !selector.getRemovedReference().isEmpty()
                 || !selector.getRemovedStack().isEmpty();
+    }
+
+    public static boolean matchesService(String reference, String name, String id) {
+        return reference.equals(name) || matchesId(reference, id);
+    }
+
+    public static boolean matchesId(String reference, String id) {
+        return id.equals(reference) || (reference.length() >= MIN_ID_PREFIX_LENGTH && id.startsWith(reference));
     }
 
     public static LogMessage matchMarker(String nodeId) {

@@ -17,6 +17,7 @@ import org.skep.agent.log.LogArchiver;
 import org.skep.agent.network.NetworkMapCache;
 import org.skep.agent.plugin.NodeResourceCache;
 import org.skep.agent.plugin.PluginReconciler;
+import org.skep.agent.request.ArchivedLogDeleter;
 import org.skep.agent.request.LogSubscriptions;
 import org.skep.agent.request.NetworkProbe;
 import org.skep.agent.request.NodeRequestHandler;
@@ -176,6 +177,7 @@ final class Worker implements ManagerSession.Events {
                 drivers,
                 attachments,
                 userAccessCopy,
+                new ArchivedLogDeleter(logArchive, tasks::all),
                 requestProviders);
         this.onSessionMessage = onSessionMessage;
         this.containerReportThrottle = new Throttle(loop, CONTAINER_REPORT_INTERVAL, this::updateDescription);

@@ -5,9 +5,11 @@ import static org.skep.api.testing.Eventually.eventually;
 
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.skep.agent.support.DriverRegistry;
@@ -30,6 +32,10 @@ import org.skep.protocol.RemovedLogs;
 import org.skep.protocol.SubscriptionMessage;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.reach.FromNode;
+import org.skep.protocol.reach.LogDeletion;
+import org.skep.protocol.reach.LogDeletionResult;
+import org.skep.protocol.reach.ReachRequest;
 
 /** Tests log subscriptions on a worker. */
 class WorkerLogsTest extends WorkerTestBase {
@@ -233,6 +239,50 @@ class WorkerLogsTest extends WorkerTestBase {
 
         assertThat(read(removed("web"), true)).anyMatch(RemovedLogs::isMatchMarker);
         assertThat(manager.lines()).containsExactlyInAnyOrder("", "one", "two");
+    }
+
+    @Test
+    void deletesTheArchivedLogsOfOneServiceWithinTheUsersStacks() throws Exception {
+        runAndRemove("t1");
+        restart();
+        manager.assign(task("t2", container -> container.setImage("chatty")));
+        await("t2", TaskState.RUNNING);
+        Path file = stateDir.resolve("log-archive/node1/t1");
+
+        for (LogDeletion.Builder other :
+                List.of(deletion("db"), deletion("s"), deletion("web").addStackPatterns("*"))) {
+            assertThat(delete(other).getLogDeletion()).isEqualTo(LogDeletionResult.getDefaultInstance());
+        }
+        assertThat(file).exists();
+
+        assertThat(delete(deletion("web")).getLogDeletion())
+                .isEqualTo(LogDeletionResult.newBuilder()
+                        .setDeleted(1)
+                        .addTaskIds("t2")
+                        .build());
+        assertThat(file).doesNotExist();
+        assertThat(delete(deletion("s1")).getLogDeletion().getDeleted()).isZero();
+    }
+
+    @Test
+    void reportsAnArchivedLogThatCannotBeDeleted() throws Exception {
+        runAndRemove("t1");
+        Path file = stateDir.resolve("log-archive/node1/t1");
+        Files.delete(file);
+        Files.createDirectories(file.resolve("obstacle"));
+
+        assertThat(delete(deletion("web")).getProblem().getMessage()).startsWith("cannot delete an archived log");
+    }
+
+    private static LogDeletion.Builder deletion(String service) {
+        return LogDeletion.newBuilder().setService(service);
+    }
+
+    private FromNode delete(LogDeletion.Builder deletion) throws Exception {
+        FakeManager.Responses responses =
+                manager.request(ReachRequest.newBuilder().setLogDeletion(deletion));
+        responses.end.get(60, TimeUnit.SECONDS);
+        return responses.heard.get(0);
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.skep.api.file.DirectoryTree;
@@ -138,6 +139,18 @@ public final class LogArchive {
             LOG.debug("the archived log of task {} has been deleted", log.getTaskId(), e);
         }
         return lines;
+    }
+
+    /** Deletes the selected logs, and returns their number. */
+    public synchronized int remove(Predicate<TaskLogInfo> selected) throws IOException {
+        load();
+        List<StoredLog> matching =
+                logs.stream().filter(log -> selected.test(log.info())).toList();
+        for (StoredLog log : matching) {
+            Files.deleteIfExists(file(log.info()));
+            logs.remove(log);
+        }
+        return matching.size();
     }
 
     /** Deletes the logs that exceed a limit. */

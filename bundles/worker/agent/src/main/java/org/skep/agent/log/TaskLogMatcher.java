@@ -2,15 +2,13 @@ package org.skep.agent.log;
 
 import org.skep.protocol.LogSelector;
 import org.skep.protocol.Names;
+import org.skep.protocol.RemovedLogs;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.worker.TaskLogInfo;
 
 /** Describes the log of a task, and matches logs against the selector of a subscription. */
 public final class TaskLogMatcher {
-
-    /** The length of an ID in tables. With shorter prefixes, a mistyped name could match an unrelated log. */
-    private static final int MIN_ID_PREFIX_LENGTH = 12;
 
     private TaskLogMatcher() {}
 
@@ -37,13 +35,8 @@ public final class TaskLogMatcher {
     private static boolean matchesReference(String reference, TaskLogInfo log) {
         String namePrefix = log.getTaskName() + ".";
         String taskId = reference.startsWith(namePrefix) ? reference.substring(namePrefix.length()) : reference;
-        return reference.equals(log.getServiceName())
+        return RemovedLogs.matchesService(reference, log.getServiceName(), log.getServiceId())
                 || reference.equals(log.getTaskName())
-                || matchesId(reference, log.getServiceId())
-                || matchesId(taskId, log.getTaskId());
-    }
-
-    private static boolean matchesId(String reference, String id) {
-        return id.equals(reference) || (reference.length() >= MIN_ID_PREFIX_LENGTH && id.startsWith(reference));
+                || RemovedLogs.matchesId(taskId, log.getTaskId());
     }
 }

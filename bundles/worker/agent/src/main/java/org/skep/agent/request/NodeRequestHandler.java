@@ -37,6 +37,7 @@ public final class NodeRequestHandler {
     private final ImagePullHandler images;
     private final TaskAttachments attachments;
     private final SwarmAccessCopy userAccessCopy;
+    private final ArchivedLogDeleter logDeleter;
     private final List<NodeRequestProvider> providers;
     private final Set<TaskExecSession> execSessions = ConcurrentHashMap.newKeySet();
 
@@ -48,6 +49,7 @@ public final class NodeRequestHandler {
             DriverRegistry drivers,
             TaskAttachments attachments,
             SwarmAccessCopy userAccessCopy,
+            ArchivedLogDeleter logDeleter,
             List<NodeRequestProvider> providers) {
         this.blockingExecutor = blockingExecutor;
         this.tasks = tasks;
@@ -56,6 +58,7 @@ public final class NodeRequestHandler {
         this.images = new ImagePullHandler(drivers);
         this.attachments = attachments;
         this.userAccessCopy = userAccessCopy;
+        this.logDeleter = logDeleter;
         this.providers = providers;
     }
 
@@ -101,6 +104,8 @@ public final class NodeRequestHandler {
                             .setAccess(userAccessCopy.update(request.getAccess()))
                             .build());
                 case IMAGE_PULL -> respondInBackground(request, session, () -> images.pull(request.getImagePull()));
+                case LOG_DELETION ->
+                    respondInBackground(request, session, logDeleter.prepare(request.getLogDeletion()));
                 case WHAT_NOT_SET -> LOG.warn("ignoring a manager request that this version does not support");
                 default -> delegate(request, session);
             }
