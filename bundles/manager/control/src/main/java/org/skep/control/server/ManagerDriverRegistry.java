@@ -106,7 +106,8 @@ public final class ManagerDriverRegistry {
      * bundle only has to be installed; this host does not have to meet the driver's requirements.
      */
     public boolean supportsRoutingMesh() {
-        return !hostNetworkingServices.isEmpty() || hasOverlay();
+        // The service that reports LAN ranges serves no ports.
+        return hostNetworkingServices.stream().anyMatch(host -> host.lanRanges().isEmpty()) || hasOverlay();
     }
 
     private boolean hasOverlay() {

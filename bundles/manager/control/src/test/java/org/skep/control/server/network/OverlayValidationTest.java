@@ -7,9 +7,12 @@ import static org.skep.control.server.ManagerFixture.spec;
 import static org.skep.control.testing.Users.ANN;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.skep.api.network.HostNetworking;
+import org.skep.api.network.LanRange;
 import org.skep.control.server.ManagerFixture;
 import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.ServiceOperations;
@@ -184,6 +187,24 @@ class OverlayValidationTest {
                 () -> new NetworkOperations(unable.access, unable.drivers).create(overlay("front", spec -> {})));
         new ServiceOperations(unable.access, new PlacementStrategyRegistry(), unable.drivers)
                 .create(publishing("web", 80), ANN);
+    }
+
+    @Test
+    void reportOfLanRangesIsNoRoutingMesh() {
+        ManagerFixture manager = ManagerFixture.leading();
+        manager.drivers.bindHost(new HostNetworking() {
+            @Override
+            public List<String> warnings() {
+                return List.of();
+            }
+
+            @Override
+            public Optional<List<LanRange>> lanRanges() {
+                return Optional.of(List.of());
+            }
+        });
+
+        assertThat(manager.drivers.supportsRoutingMesh()).isFalse();
     }
 
     @Test
