@@ -14,7 +14,7 @@ import org.skep.protocol.Task;
 
 /**
  * Starts and stops the services of deployed Compose projects. In every method, an empty list of service names
- * selects all services of the project.
+ * selects all services of the project, or of its file.
  */
 public record ComposeProjects(
         Control control, List<NodeContainers> containerEngines, InstantSource clock, Session session) {
@@ -25,20 +25,18 @@ public record ComposeProjects(
     }
 
     /** Starts the services that are stopped or have exited, and waits until they are running. */
-    public void start(String project, List<String> names) throws InterruptedException {
-        ProjectServices projectServices = new ProjectServices(control, project);
+    public void start(ProjectServices projectServices, List<String> names) throws InterruptedException {
         if (projectServices.all().isEmpty()) {
             throw SkepException.user(
                     ErrorCodes.NOT_FOUND,
-                    "project " + project + " has no services to start",
+                    "project " + projectServices.project() + " has no services to start",
                     "\"compose up -d\" creates its services");
         }
-        startAndWait(project, projectServices.findExcludingOneOffs(names));
+        startAndWait(projectServices.project(), projectServices.findExcludingOneOffs(names));
     }
 
     /** @param killAfter overrides the services' stop grace period */
-    public void stop(String project, List<String> names, Optional<Duration> killAfter) throws InterruptedException {
-        ProjectServices projectServices = new ProjectServices(control, project);
+    public void stop(ProjectServices projectServices, List<String> names, Optional<Duration> killAfter) throws InterruptedException {
         stopAndWait(projectServices, projectServices.findExcludingOneOffs(names), killAfter);
     }
 
@@ -47,19 +45,17 @@ public record ComposeProjects(
      *
      * @param noDeps whether to skip the services that depend on a restarted service with {@code restart: true}
      */
-    public void restart(String project, List<String> names, boolean noDeps, Optional<Duration> killAfter)
+    public void restart(ProjectServices projectServices, List<String> names, boolean noDeps, Optional<Duration> killAfter)
             throws InterruptedException {
-        ProjectServices projectServices = new ProjectServices(control, project);
         List<Service> selected = projectServices.findExcludingOneOffs(names);
         List<Service> services = noDeps
                 ? selected
                 : new RestartDependents(projectServices.findExcludingOneOffs(List.of())).withDependents(selected);
-        startAndWait(project, stopAndWait(projectServices, services, killAfter));
+        startAndWait(projectServices.project(), stopAndWait(projectServices, services, killAfter));
     }
 
     /** Sends a signal to the containers. SIGKILL also stops the services. */
-    public void kill(String project, List<String> names, String signal) throws InterruptedException {
-        ProjectServices projectServices = new ProjectServices(control, project);
+    public void kill(ProjectServices projectServices, List<String> names, String signal) throws InterruptedException {
         LocalContainers containers = new LocalContainers(projectServices, containerEngines);
         List<Service> selected = projectServices.find(names);
         if (!isKill(signal)) {
@@ -79,8 +75,8 @@ public record ComposeProjects(
     }
 
     /** Returns the services that have no running task. */
-    public List<Service> findStopped(String project, List<String> names) {
-        return new ProjectServices(control, project)
+    public List<Service> findStopped(ProjectServices projectServices, List<String> names) {
+        return projectServices
                 .find(names).stream()
                         .filter(service -> !startStop().hasLiveTasks(service))
                         .toList();

@@ -28,8 +28,16 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.Times;
 
-/** Looks up the deployed services and tasks of this node's project by the names in its Compose files. */
-public record ProjectServices(Control control, String project) {
+/**
+ * Looks up the deployed services and tasks of this node's project by the names in its Compose files.
+ *
+ * @param file limits a command without service names to the services of the file
+ */
+public record ProjectServices(Control control, String project, Optional<Project> file) {
+
+    public ProjectServices(Control control, String project) {
+        this(control, project, Optional.empty());
+    }
 
     List<Service> all() {
         return ProjectOwnership.of(control, project).own().stream()
@@ -44,7 +52,8 @@ public record ProjectServices(Control control, String project) {
     public List<Service> find(List<String> names) {
         List<Service> all = all();
         if (names.isEmpty()) {
-            return all;
+            List<Service> orphans = file.map(named -> orphans(named, all)).orElse(List.of());
+            return all.stream().filter(service -> !orphans.contains(service)).toList();
         }
         Set<String> unknown = new HashSet<>(names);
         all.forEach(service -> unknown.removeAll(acceptedNames(service)));

@@ -36,7 +36,7 @@ public final class ComposePause extends ServicesCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        new LocalContainers(projectServices(session), containerEngines).setPaused(services, /* paused= */ true);
+        new LocalContainers(servicesToChange(session), containerEngines).setPaused(services, /* paused= */ true);
         return Outcome.done();
     }
 }

@@ -52,7 +52,7 @@ public final class ComposeRestart extends ServicesCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         new ComposeProjects(control, containerEngines, clock, session)
-                .restart(project.name(session), services, noDeps, stopTimeout.timeout());
+                .restart(servicesToChange(session), services, noDeps, stopTimeout.timeout());
         return Outcome.done();
     }
 }

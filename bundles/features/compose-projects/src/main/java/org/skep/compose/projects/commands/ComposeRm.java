@@ -53,12 +53,12 @@ public final class ComposeRm extends ServicesCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        ProjectServices projectServices = projectServices(session);
+        ProjectServices projectServices = servicesToChange(session);
         ComposeProjects projects = new ComposeProjects(control, clock, session);
         if (stop) {
-            projects.stop(projectServices.project(), services, Optional.empty());
+            projects.stop(projectServices, services, Optional.empty());
         }
-        List<Service> stopped = projects.findStopped(projectServices.project(), services);
+        List<Service> stopped = projects.findStopped(projectServices, services);
         if (stopped.isEmpty()) {
             return Outcome.text("No stopped services");
         }

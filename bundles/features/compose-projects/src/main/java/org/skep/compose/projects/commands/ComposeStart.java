@@ -36,7 +36,7 @@ public final class ComposeStart extends ServicesCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        new ComposeProjects(control, clock, session).start(project.name(session), services);
+        new ComposeProjects(control, clock, session).start(servicesToChange(session), services);
         return Outcome.done();
     }
 }

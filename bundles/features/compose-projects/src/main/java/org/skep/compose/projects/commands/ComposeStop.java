@@ -48,7 +48,7 @@ public final class ComposeStop extends ServicesCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         new ComposeProjects(control, containerEngines, clock, session)
-                .stop(project.name(session), services, stopTimeout.timeout());
+                .stop(servicesToChange(session), services, stopTimeout.timeout());
         return Outcome.done();
     }
 }

@@ -36,7 +36,7 @@ public final class ComposeUnpause extends ServicesCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        new LocalContainers(projectServices(session), containerEngines).setPaused(services, /* paused= */ false);
+        new LocalContainers(servicesToChange(session), containerEngines).setPaused(services, /* paused= */ false);
         return Outcome.done();
     }
 }

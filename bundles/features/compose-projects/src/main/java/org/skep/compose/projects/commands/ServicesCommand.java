@@ -1,5 +1,6 @@
 package org.skep.compose.projects.commands;
 
+import java.util.Optional;
 import java.util.List;
 import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
@@ -27,5 +28,12 @@ abstract class ServicesCommand implements ShellCommand {
 
     final ProjectServices projectServices(Session session) {
         return new ProjectServices(control, project.name(session));
+    }
+
+    /** Like {@link #projectServices}, for a command that must not change the services of other Compose files. */
+    final ProjectServices servicesToChange(Session session) {
+        return project.readUnlessOnlyNamed(session)
+                .map(file -> new ProjectServices(control, file.name(), Optional.of(file)))
+                .orElseGet(() -> projectServices(session));
     }
 }

@@ -118,6 +118,22 @@ class ComposeOwnershipTest {
     }
 
     @Test
+    void commandsWithoutServiceNamesChangeOnlyTheServicesOfTheFile() {
+        service("db", HERE);
+        Service wiki = service("wiki", HERE);
+
+        run(new ComposeStop(control, List.of(), CLOCK));
+        run(new ComposeKill(control, List.of(), CLOCK));
+        run(new ComposeRm(control, CLOCK), "-f", "-s");
+
+        assertThat(control.services).containsExactly(wiki);
+
+        run(new ComposeRm(control, CLOCK), "-f", "-s", "--project-name", "shop");
+
+        assertThat(control.services).isEmpty();
+    }
+
+    @Test
     void downKeepsAVolumeThatAnotherServiceMounts() {
         service("db", HERE, "shop_data");
         service("wiki", HERE, "shop_data");
