@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.runtime.ContainerConfig;
@@ -136,12 +138,13 @@ class MisbehavingTasksTest {
         assertThat(bytes.get()).isGreaterThanOrEqualTo(20_000_000);
     }
 
-    @Test
-    void killsAnExecBeforeItsInputEnds() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"read line", "cat; :", "cat | (cat; : >/committed)"})
+    void killsAnExecBeforeItsInputEnds(String reader) throws Exception {
         run("sleep 1000", Duration.ZERO);
         for (int attempt = 0; attempt < 5; attempt++) {
             RecordingExec output = new RecordingExec();
-            Exec exec = task.exec(shell("echo reading; read line; : >/committed"), output);
+            Exec exec = task.exec(shell("(sleep 0.1; echo reading) & " + reader + "; : >/committed"), output);
             eventually("the command reads", () -> !output.text(LogSink.Stream.STDOUT)
                     .isEmpty());
             exec.close();

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ExecOptions;
 import org.skep.api.runtime.ExecSink;
@@ -190,16 +191,25 @@ public final class DockerExecSession extends ContainerSession {
             InspectExecResponse exec = engine.callUninterruptibly(
                     client -> client.inspectExecCmd(execId).exec());
             if (exec.isRunning() && exec.getPidLong() != null && belongsToContainer(exec.getPidLong())) {
-                ProcessHandle.of(exec.getPidLong()).ifPresent(process -> {
-                    // A shell starts the readers of a pipeline last, and a reader must end before its writer.
-                    process.descendants().sorted(Comparator.reverseOrder()).forEach(ProcessHandle::destroyForcibly);
-                    process.destroyForcibly();
-                });
+                ProcessHandle.of(exec.getPidLong()).stream()
+                        .flatMap(DockerExecSession::inKillOrder)
+                        .toList()
+                        .forEach(ProcessHandle::destroyForcibly);
             }
         } catch (RuntimeException e) {
             // The command has exited, or the engine was unavailable until this driver closed.
             LOG.debug("Cannot kill the command", e);
         }
+    }
+
+    /**
+     * A shell ends before its children, because it would run its next command. A shell starts the readers of a pipeline
+     * last, and a reader must end before its writer.
+     */
+    private static Stream<ProcessHandle> inKillOrder(ProcessHandle process) {
+        return Stream.concat(
+                Stream.of(process),
+                process.children().sorted(Comparator.reverseOrder()).flatMap(DockerExecSession::inKillOrder));
     }
 
     /**
