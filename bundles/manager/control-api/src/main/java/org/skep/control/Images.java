@@ -30,6 +30,11 @@ public interface Images {
     /** Builds an image, using the swarm's credentials for its base images. */
     void build(ImageBuild build, NodeImages imageStore, Consumer<String> output) throws InterruptedException;
 
+    /** Returns whether the swarm has a login for the registry that differs from the JSON of these credentials. */
+    default boolean hasOtherLogin(String registry, String credentials) {
+        return false;
+    }
+
     /**
      * Verifies credentials with their registry.
      *

@@ -1,9 +1,12 @@
 package org.skep.docker.api.swarm;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.runtime.RegistryCredentials;
 import org.skep.control.Control;
 import org.skep.docker.api.http.ApiCall;
 import org.skep.docker.json.JsonReader;
@@ -11,6 +14,8 @@ import org.skep.docker.json.JsonValue;
 import org.skep.protocol.RegistryLogins;
 import org.skep.protocol.ServiceSpec;
 import org.skep.template.Json;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies the X-Registry-Auth header of a service request. The swarm stores one login per registry, and the service
@@ -18,13 +23,15 @@ import org.skep.template.Json;
  */
 record RegistryAuthHeader(Control control) {
 
+    private static final Logger LOG = LoggerFactory.getLogger(RegistryAuthHeader.class);
     private static final String HEADER = "X-Registry-Auth";
 
     ServiceSpec apply(ApiCall call, ServiceSpec spec) {
         String registry =
                 RegistryLogins.registryOf(spec.getTask().getContainer().getImage());
         Optional<String> login = call.exchange().header(HEADER).flatMap(RegistryAuthHeader::parse);
-        login.ifPresent(credentials -> control.registries().login(registry, credentials));
+        login.filter(credentials -> !wouldBreakLogin(registry, credentials))
+                .ifPresent(credentials -> control.registries().login(registry, credentials));
         boolean hasRegistry =
                 !spec.getTask().getContainer().getPullOptions().getRegistry().isEmpty();
         if (login.isEmpty() && !hasRegistry) {
@@ -33,6 +40,28 @@ record RegistryAuthHeader(Control control) {
         ServiceSpec.Builder builder = spec.toBuilder();
         builder.getTaskBuilder().getContainerBuilder().getPullOptionsBuilder().setRegistry(registry);
         return builder.build();
+    }
+
+    /** Some clients send their stored password with each request, even if that password has expired. */
+    private boolean wouldBreakLogin(String registry, String credentials) {
+        JsonValue login = JsonReader.read(credentials.getBytes(StandardCharsets.UTF_8));
+        try {
+            String password = login.get("password").map(JsonValue::text).orElse("");
+            if (!password.isEmpty() && control.images().hasOtherLogin(registry, credentials)) {
+                String server = registry.equals(RegistryLogins.DEFAULT) ? "" : registry;
+                String user = login.get("username").map(JsonValue::text).orElse("");
+                control.images().verify(new RegistryCredentials(server, user, password, ""));
+            }
+            return false;
+        } catch (SkepException e) {
+            boolean refused = e.code().equals(ErrorCodes.LOGIN_REFUSED);
+            if (refused) {
+                LOG.warn(
+                        "Keeping the login for registry {}, because the registry refuses the login of a request",
+                        registry);
+            }
+            return refused;
+        }
     }
 
     /** Returns empty if the header has no credentials or is malformed. Docker also ignores such headers. */

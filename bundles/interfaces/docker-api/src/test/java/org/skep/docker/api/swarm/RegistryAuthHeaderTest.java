@@ -7,10 +7,15 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.api.command.Role;
+import org.skep.api.runtime.RegistryCredentials;
 import org.skep.control.Control;
+import org.skep.control.Images;
 import org.skep.control.Registries;
 import org.skep.control.testing.FakeLeader;
 import org.skep.control.testing.StubControl;
@@ -29,18 +34,29 @@ class RegistryAuthHeaderTest {
             {"username":"anna","password":"x"}              | 1
             {"username":"","identitytoken":"t"}             | 1
             {"username":"","password":"","identitytoken":""} | 0
+            {"Username":"anna","Password":"expired"}        | 0
+            {"username":"anna","password":"unreachable"}    | 1
             {}                                              | 0
             """)
-    void storesOnlyHeadersWithCredentials(String header, int kept) {
+    void storesOnlyCredentialsThatTheRegistryDoesNotRefuse(String header, int kept) {
         List<Object> logins = new ArrayList<>();
         FakeLeader leader = new FakeLeader().onChange(ControlGrpc.getLoginMethod(), logins::add);
         Registries registries = new Registries(new StubControl(leader).leader(), () -> {});
+        Images images = PartialStub.of(
+                Images.class,
+                Map.of("hasOtherLogin", args -> true, "verify", args -> switch (((RegistryCredentials) args[0])
+                        .password()) {
+                    case "expired" -> throw SkepException.user(ErrorCodes.LOGIN_REFUSED, "refused", "");
+                    case "unreachable" -> throw SkepException.external("LOGIN_FAILED", "timeout", "", null);
+                    default -> Optional.of(args[0]);
+                }));
         RecordingExchange asked = new RecordingExchange(Role.OPERATOR, "POST", "/services/create", "")
                 .with("X-Registry-Auth", Base64.getEncoder().encodeToString(header.getBytes(StandardCharsets.UTF_8)));
         ServiceSpec.Builder spec = ServiceSpec.newBuilder();
         spec.getTaskBuilder().getContainerBuilder().setImage("example.com/app:1");
 
-        new RegistryAuthHeader(PartialStub.of(Control.class, Map.of("registries", args -> registries)))
+        new RegistryAuthHeader(PartialStub.of(
+                        Control.class, Map.of("registries", args -> registries, "images", args -> images)))
                 .apply(
                         new ApiCall(
                                 new DefaultHeadersExchange(asked, Map.of()), ApiPath.of("/services/create"), List.of()),

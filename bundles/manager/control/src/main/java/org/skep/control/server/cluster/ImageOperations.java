@@ -84,6 +84,12 @@ public final class ImageOperations implements Images {
     }
 
     @Override
+    public boolean hasOtherLogin(String registry, String credentials) {
+        return RegistryAuthInjector.findLogins(registry, store.localView())
+                .anyMatch(login -> !login.getSpec().getData().toStringUtf8().equals(credentials));
+    }
+
+    @Override
     public Optional<RegistryCredentials> verify(RegistryCredentials credentials) {
         return runtime.get().flatMap(present -> present.driver().verify(credentials));
     }
