@@ -99,7 +99,7 @@ public final class SwarmBackup implements ShellCommand, Validatable {
     static Backup read(Session session, String file, PassphraseOption passphraseOption) throws InterruptedException {
         var enteredPassphrase = passphraseOption.get(session);
         return BackupFile.open(
-                file.equals("-") ? "the input" : file, session.read(file, BackupFile.LARGEST), enteredPassphrase);
+                file.equals("-") ? "the input" : file, () -> session.read(file, BackupFile.LARGEST), enteredPassphrase);
     }
 
     static String describe(Backup backup) {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import javax.crypto.AEADBadTagException;
@@ -129,15 +130,23 @@ public final class BackupFile {
      *     {@code WRONG_PASSPHRASE}
      */
     public static Backup open(String name, byte[] file, Passphrase passphrase) {
-        return open(name, file, passphrase, /* onlyCluster= */ false);
+        return open(name, () -> file, passphrase);
+    }
+
+    /** Reads the file itself, so that the memory of the file is free before the objects are created. */
+    public static Backup open(String name, Supplier<byte[]> file, Passphrase passphrase) {
+        return parse(name, decrypt(name, file.get(), passphrase), /* onlyCluster= */ false);
     }
 
     /** Like {@link #open}, without the memory for a second copy of the state. */
     public static String clusterId(String name, byte[] file, Passphrase passphrase) {
-        return open(name, file, passphrase, /* onlyCluster= */ true).cluster().getId();
+        return parse(name, decrypt(name, file, passphrase), /* onlyCluster= */ true)
+                .cluster()
+                .getId();
     }
 
-    private static Backup open(String name, byte[] file, Passphrase passphrase, boolean onlyCluster) {
+    /** The result takes over the request's memory for the file. */
+    private static byte[] decrypt(String name, byte[] file, Passphrase passphrase) {
         if (file.length < MAGIC.length || !Arrays.equals(file, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
             throw SkepException.user(
                     "NOT_A_BACKUP", name + " is not a swarm backup", "create a backup with \"swarm backup\"");
@@ -163,7 +172,19 @@ public final class BackupFile {
             Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
             cipher.init(Cipher.DECRYPT_MODE, passphrase.key(salt, iterations), new GCMParameterSpec(TAG_BITS, nonce));
             cipher.updateAAD(file, 0, HEADER_BYTES);
-            Backup backup = deserialize(cipher.doFinal(file, HEADER_BYTES, digestOffset - HEADER_BYTES), onlyCluster);
+            return cipher.doFinal(file, HEADER_BYTES, digestOffset - HEADER_BYTES);
+        } catch (AEADBadTagException e) {
+            throw SkepException.user("WRONG_PASSPHRASE", "wrong passphrase for " + name, "");
+        } catch (GeneralSecurityException e) {
+            throw damaged(name);
+        } finally {
+            RequestMemory.current().release(file.length);
+        }
+    }
+
+    private static Backup parse(String name, byte[] content, boolean onlyCluster) {
+        try {
+            Backup backup = deserialize(content, onlyCluster);
             // Reject a backup with a newer feature level. A swarm's feature level never decreases, so no node of this
             // Skep version could become a manager of the restored swarm.
             if (backup.objects()
@@ -173,14 +194,10 @@ public final class BackupFile {
                 throw tooNew(name);
             }
             return migrate(backup);
-        } catch (AEADBadTagException e) {
-            throw SkepException.user("WRONG_PASSPHRASE", "wrong passphrase for " + name, "");
-        } catch (GeneralSecurityException | IOException e) {
+        } catch (IOException e) {
             throw damaged(name);
         } catch (IllegalArgumentException e) {
             throw tooNew(name);
-        } finally {
-            RequestMemory.current().release(file.length);
         }
     }
 
@@ -243,13 +260,18 @@ public final class BackupFile {
             for (long i = 0; i < header.getObjects(); i++) {
                 ObjectChange object = ObjectChange.parseDelimitedFrom(in);
                 if (!onlyCluster || object.hasCluster()) {
-                    // Requests may use half of the unused capacity, so a state that fits in this manager opens.
-                    RequestMemory.current().reserve(HeapCost.of(Inventory.object(object)) / 2);
+                    RequestMemory.current().reserve(estimateBytes(object));
                     objects.add(Inventory.compact(object));
                 }
             }
             return Backup.of(Times.instant(header.getMadeAt()), header.getMadeBy(), header.getVersion(), objects);
         }
+    }
+
+    /** Requests may use half of the unused capacity, so a state that fits in this manager opens. */
+    private static long estimateBytes(ObjectChange object) {
+        // The capacity counts data three times.
+        return HeapCost.of(Inventory.object(object)) / (object.hasConfig() || object.hasSecret() ? 3 : 2);
     }
 
     private static SkepException tooNew(String name) {
