@@ -230,11 +230,17 @@ class FullManagerIT {
         String large = Files.write(directory.resolve("large"), random(60 << 20)).toString();
         String values = write("values.yml", "services: {web: {image: busybox}}\nx-a:\n" + "- a\n".repeat(450_000));
         String longLine = write("line.yml", "services: {web: {image: busybox}}\nx-a: " + "a".repeat(8_000_000));
-        String services = write(
-                "services.yml",
-                IntStream.range(0, 3_000)
-                        .mapToObj(i -> "  s" + i + ": {image: a}\n")
-                        .collect(Collectors.joining("", "services:\n", "")));
+        write(
+                "large.env",
+                IntStream.range(0, 2_000)
+                        .mapToObj(i -> "V" + i + "=" + "x".repeat(90) + "\n")
+                        .collect(Collectors.joining()));
+        write(
+                "base.yml",
+                IntStream.range(0, 2_000)
+                        .mapToObj(i -> "      V" + i + ": x\n")
+                        .collect(Collectors.joining("", "services:\n  base:\n    image: a\n    environment:\n", "")));
+        write("config", "a".repeat(1_000_000));
         String archive = directory.resolve("project.tar").toString();
         ProcessRunner.run(List.of(
                         "sh", "-c", "cd \"$0\" && split -b 7M large && tar cf project.tar xa?", directory.toString()))
@@ -248,7 +254,10 @@ class FullManagerIT {
                 "swarm restore --passphrase-file " + passphrase + " " + large,
                 "stack config -c " + values,
                 "stack config -c " + longLine,
-                "stack diff -c " + services + " other",
+                "stack diff other -c " + repeat("services", 3_000, "{image: a}"),
+                "stack config -c " + repeat("services", 400, "{image: a, env_file: large.env}"),
+                "stack config -c " + repeat("services", 300, "{extends: {file: base.yml, service: base}}"),
+                "stack config -c " + repeat("configs", 100, "{file: config}"),
                 "source " + batch)) {
             assertRefused(concurrently(manager -> manager.skep(command)));
         }
@@ -265,6 +274,15 @@ class FullManagerIT {
                         "@" + json,
                         "http://skep/services/create")))
                 .allSatisfy(result -> assertThat(result.out()).isEqualTo("503"));
+    }
+
+    /** Writes a Compose file with equal entries in one section. */
+    private static String repeat(String section, int count, String entry) {
+        return write(
+                section + count + ".yml",
+                IntStream.range(0, count)
+                        .mapToObj(i -> "  e" + i + ": " + entry + "\n")
+                        .collect(Collectors.joining("", section + ":\n", "")));
     }
 
     private static void assertRefused(List<Result> results) {

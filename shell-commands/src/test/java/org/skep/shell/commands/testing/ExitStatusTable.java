@@ -215,7 +215,9 @@ public abstract class ExitStatusTable {
             for (Service.Builder service : List.of(first, second)) {
                 TaskSpec.Builder task = service.getSpecBuilder().getTaskBuilder();
                 task.getPlacementBuilder().addConstraints("node.id==" + Fakes.NODE);
-                task.getContainerBuilder().putLabels(ContainerLabels.PROJECT, "shop");
+                task.getContainerBuilder()
+                        .putLabels(ContainerLabels.PROJECT, "shop")
+                        .putLabels("com.docker.compose.service", "app");
             }
         }
         Service.Builder tested = subject.isDependency() ? second : first;

@@ -36,7 +36,8 @@ public record ComposeProjects(
     }
 
     /** @param killAfter overrides the services' stop grace period */
-    public void stop(ProjectServices projectServices, List<String> names, Optional<Duration> killAfter) throws InterruptedException {
+    public void stop(ProjectServices projectServices, List<String> names, Optional<Duration> killAfter)
+            throws InterruptedException {
         stopAndWait(projectServices, projectServices.findExcludingOneOffs(names), killAfter);
     }
 
@@ -45,7 +46,8 @@ public record ComposeProjects(
      *
      * @param noDeps whether to skip the services that depend on a restarted service with {@code restart: true}
      */
-    public void restart(ProjectServices projectServices, List<String> names, boolean noDeps, Optional<Duration> killAfter)
+    public void restart(
+            ProjectServices projectServices, List<String> names, boolean noDeps, Optional<Duration> killAfter)
             throws InterruptedException {
         List<Service> selected = projectServices.findExcludingOneOffs(names);
         List<Service> services = noDeps
@@ -76,10 +78,9 @@ public record ComposeProjects(
 
     /** Returns the services that have no running task. */
     public List<Service> findStopped(ProjectServices projectServices, List<String> names) {
-        return projectServices
-                .find(names).stream()
-                        .filter(service -> !startStop().hasLiveTasks(service))
-                        .toList();
+        return projectServices.find(names).stream()
+                .filter(service -> !startStop().hasLiveTasks(service))
+                .toList();
     }
 
     private void startAndWait(String project, List<Service> services) throws InterruptedException {

@@ -12,6 +12,7 @@ import org.skep.compose.schema.MappingParser;
 import org.skep.compose.schema.ScalarParser;
 import org.skep.compose.schema.SchemaKey;
 import org.skep.compose.schema.ValuePath;
+import org.skep.compose.tree.ParserMemory;
 import org.skep.compose.tree.ProblemCollector;
 import org.skep.compose.tree.YamlNode;
 import org.skep.compose.tree.YamlNode.Field;
@@ -122,7 +123,10 @@ final class ExtendsResolver {
         chain.add(chainEntry);
         YamlNode merged = PARSER.read(PARSER.canonicalize(extendsValue.get()), where)
                 .flatMap(reference -> resolveBase(reference, candidates, file, chain, where))
-                .map(baseService -> ProjectKeys.SERVICE_MERGE_RULE.merge(baseService, service.value()))
+                .map(baseService -> {
+                    ParserMemory.reserveCopy(baseService);
+                    return ProjectKeys.SERVICE_MERGE_RULE.merge(baseService, service.value());
+                })
                 .orElse(service.value());
         chain.remove(chain.size() - 1);
         return withoutExtendsKey(merged);

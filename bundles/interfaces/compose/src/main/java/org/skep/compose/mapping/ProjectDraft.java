@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import org.skep.api.swarm.ServiceOption;
-import org.skep.api.util.RequestMemory;
 import org.skep.compose.Build;
 import org.skep.compose.Declared;
 import org.skep.compose.Dialect;
@@ -18,6 +17,7 @@ import org.skep.compose.Service;
 import org.skep.compose.SwarmNames;
 import org.skep.compose.schema.ReferencedFiles;
 import org.skep.compose.schema.ValuePath;
+import org.skep.compose.tree.ParserMemory;
 import org.skep.compose.tree.ProblemCollector;
 import org.skep.compose.tree.YamlNode;
 import org.skep.protocol.ConfigSpec;
@@ -238,7 +238,7 @@ public final class ProjectDraft implements ProjectDeclarations {
         checkNameCollisions(servicePaths);
         Map<String, ComposeServiceDraft> drafts = new LinkedHashMap<>();
         active.forEach((key, entry) -> {
-            RequestMemory.current().reserve(SERVICE_BYTES);
+            ParserMemory.reserve(SERVICE_BYTES);
             ComposeServiceDraft draft = new ComposeServiceDraft(key, this);
             entry.applyTo(draft);
             drafts.put(key, draft);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import org.skep.api.file.IoReasons;
 import org.skep.compose.Sources;
+import org.skep.compose.tree.ParserMemory;
 import org.skep.compose.tree.ProblemCollector;
 
 /** Reads the files that a Compose file refers to, and reports a failure at the position of the reference. */
@@ -26,6 +27,7 @@ public record ReferencedFiles(Sources sources) {
         try {
             byte[] content = sources.read(resolvedPath, maxBytes + 1);
             if (content.length <= maxBytes) {
+                ParserMemory.reserve((long) ParserMemory.BYTES_PER_CHARACTER * content.length);
                 return Optional.of(content);
             }
             where.error(ProblemCollector.quote(displayPath) + " is larger than " + maxBytes + " bytes");

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.skep.api.file.TextException;
 import org.skep.api.file.TextLines;
-import org.skep.api.util.RequestMemory;
 import org.skep.compose.tree.YamlNode.Field;
 import org.skep.compose.tree.YamlNode.Mapping;
 import org.skep.compose.tree.YamlNode.Scalar;
@@ -41,9 +40,6 @@ public final class YamlReader {
     private static final int MIN_BUFFER_SIZE = 1024;
     private static final int MAX_DEPTH = 100;
     private static final int MAX_VALUES = 500_000;
-
-    /** The memory of a value in the tree and in the trees that are derived from that tree. */
-    private static final int VALUE_BYTES = 400;
 
     /** The decoded text, the parser's buffers for a long line, and the values. */
     private static final int BYTES_PER_FILE_BYTE = 12;
@@ -95,7 +91,7 @@ public final class YamlReader {
                     new SourcePosition(origin, 0, 0), "the file is larger than " + (MAX_FILE_SIZE >> 20) + " MiB");
             return List.of();
         }
-        RequestMemory.current().reserve((long) BYTES_PER_FILE_BYTE * content.length);
+        ParserMemory.reserve((long) BYTES_PER_FILE_BYTE * content.length);
         try {
             return parse(origin, new String(TextLines.joined(content), StandardCharsets.UTF_8), problems);
         } catch (TextException e) {
@@ -144,6 +140,7 @@ public final class YamlReader {
             return resolveAlias(alias, at);
         }
         countValues(1, at);
+        ParserMemory.reserve(ParserMemory.VALUE_BYTES);
         int countAtNodeStart = valueCount;
         Optional<Anchor> anchor = event.getAnchor();
         anchor.ifPresent(name -> anchors.put(name, new Anchored(Optional.empty(), 0)));
@@ -161,6 +158,7 @@ public final class YamlReader {
             throw new InvalidYamlException(at, "the anchor &" + anchor + " is not defined earlier in this file");
         }
         countValues(anchored.valueCount, at);
+        anchored.node.ifPresent(ParserMemory::reserveCopy);
         return anchored.node.orElseThrow(
                 () -> new InvalidYamlException(at, "*" + anchor + " is recursive: it is used inside &" + anchor));
     }
@@ -174,7 +172,6 @@ public final class YamlReader {
         if (valueCount > MAX_VALUES) {
             throw new InvalidYamlException(at, "the file has more than " + MAX_VALUES + " values, including aliases");
         }
-        RequestMemory.current().reserve((long) VALUE_BYTES * count);
     }
 
     private YamlNode readCollection(CollectionStartEvent event, SourcePosition at) {

@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.skep.api.file.TextException;
 import org.skep.api.file.TextLines;
+import org.skep.compose.tree.ParserMemory;
 import org.skep.compose.tree.ProblemCollector;
 import org.skep.compose.tree.SourceOrigin;
 import org.skep.compose.tree.SourcePosition;
@@ -115,9 +116,9 @@ public final class EnvFileParser {
                     position, ProblemCollector.quote(name) + " is not a valid variable name: use NAME=VALUE lines");
             readRestOfLine();
         } else if (!nameOnly) {
-            variables.put(name, readValue(position));
+            put(name, readValue(position));
         } else if (origin.environment().containsKey(name)) {
-            variables.put(name, origin.environment().get(name));
+            put(name, origin.environment().get(name));
         }
     }
 
@@ -272,5 +273,10 @@ public final class EnvFileParser {
             }
         }
         return new SourcePosition(origin, line, index - lineStart + 1);
+    }
+
+    private void put(String name, String value) {
+        ParserMemory.reserve(ParserMemory.VALUE_BYTES + (long) value.length());
+        variables.put(name, value);
     }
 }

@@ -54,7 +54,8 @@ public final class ComposeKill extends ServicesCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        new ComposeProjects(control, containerEngines, clock, session).kill(servicesToChange(session), services, signal);
+        new ComposeProjects(control, containerEngines, clock, session)
+                .kill(servicesToChange(session), services, signal);
         return Outcome.done();
     }
 }

@@ -1,7 +1,7 @@
 package org.skep.compose.projects.commands;
 
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
 import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;

@@ -106,7 +106,9 @@ class ComposeCommandsTest {
         service.getSpecBuilder().getAnnotationsBuilder().setName("shop_" + name).putLabels(Stacks.LABEL, "shop");
         TaskSpec.Builder task = service.getSpecBuilder().getTaskBuilder();
         task.getPlacementBuilder().addConstraints("node.id==" + Fakes.NODE);
-        task.getContainerBuilder().putLabels(ContainerLabels.PROJECT, "shop");
+        task.getContainerBuilder()
+                .putLabels(ContainerLabels.PROJECT, "shop")
+                .putLabels("com.docker.compose.service", name);
         control.services.add(service.build());
         return service.build();
     }
