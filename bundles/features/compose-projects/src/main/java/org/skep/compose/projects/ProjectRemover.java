@@ -50,13 +50,14 @@ public record ProjectRemover(ComposeProjects projects, String project, Optional<
 
     public Outcome remove(Options options) throws InterruptedException {
         ProjectOwnership stack = ProjectOwnership.of(control(), project);
-        List<Service> orphans = file.filter(any -> !options.orphans())
-                .map(named -> ProjectServices.orphans(named, stack.own()))
-                .orElse(List.of());
-        List<Service> removed =
-                stack.own().stream().filter(own -> !orphans.contains(own)).toList();
-        List<Service> kept =
-                Stream.concat(orphans.stream(), stack.others().stream()).toList();
+        List<Service> orphans =
+                file.map(named -> ProjectServices.orphans(named, stack.own())).orElse(List.of());
+        Map<Boolean, List<Service>> selected = stack.own().stream()
+                .collect(Collectors.partitioningBy(
+                        own -> ProjectServices.isSelected(file, own) || options.orphans() && orphans.contains(own)));
+        List<Service> removed = selected.get(true);
+        List<Service> kept = Stream.concat(selected.get(false).stream(), stack.others().stream())
+                .toList();
         Map<Boolean, List<Volume>> volumes = (options.volumes() ? volumes() : Stream.<Volume>empty())
                 .collect(Collectors.partitioningBy(volume -> isNamed(volume, removed) && !isMounted(volume, kept)));
         Node self = control().nodes().get("self");
@@ -75,7 +76,11 @@ public record ProjectRemover(ComposeProjects projects, String project, Optional<
         Session session = projects.session();
         StackChanges.progressLines(changes).forEach(session.out()::println);
         session.out().flush();
-        ProjectServices.warnAboutOrphans(orphans, session);
+        ProjectServices.warnAboutOrphans(options.orphans() ? List.of() : orphans, session);
+        selected.get(false).stream()
+                .filter(service -> !orphans.contains(service))
+                .forEach(service -> session.err()
+                        .println("Keeping service " + Names.of(service) + ", whose profile is not active"));
         volumes.get(false).forEach(volume -> session.err()
                 .println("Keeping volume " + Names.of(volume)
                         + ", which the Compose files do not declare, or another service mounts"));

@@ -31,7 +31,7 @@ import org.skep.protocol.Times;
 /**
  * Looks up the deployed services and tasks of this node's project by the names in its Compose files.
  *
- * @param file limits a command without service names to the services of the file
+ * @param file limits a command without service names to the services that the file and its profiles select
  */
 public record ProjectServices(Control control, String project, Optional<Project> file) {
 
@@ -52,8 +52,7 @@ public record ProjectServices(Control control, String project, Optional<Project>
     public List<Service> find(List<String> names) {
         List<Service> all = all();
         if (names.isEmpty()) {
-            List<Service> orphans = file.map(named -> orphans(named, all)).orElse(List.of());
-            return all.stream().filter(service -> !orphans.contains(service)).toList();
+            return all.stream().filter(service -> isSelected(file, service)).toList();
         }
         Set<String> unknown = new HashSet<>(names);
         all.forEach(service -> unknown.removeAll(acceptedNames(service)));
@@ -78,18 +77,23 @@ public record ProjectServices(Control control, String project, Optional<Project>
                 .toList();
     }
 
-    /** Returns the services that the files do not define. A one-off command belongs to the service that it ran. */
+    /** Returns whether {@code up} would start the service with these files and profiles, or there are no files. */
+    static boolean isSelected(Optional<Project> file, Service service) {
+        return file.map(named -> named.services().containsKey(definingKey(service)))
+                .orElse(true);
+    }
+
+    /** Returns the services that the files do not define, in any profile. */
     static List<Service> orphans(Project file, List<Service> services) {
         return services.stream()
-                .filter(service -> {
-                    String key = service.getSpec()
-                            .getTask()
-                            .getContainer()
-                            .getLabelsOrDefault(SingleNodeBinding.SERVICE_LABEL, "");
-                    return !file.services().containsKey(key)
-                            && !file.inactive().contains(SwarmNames.service(file.name(), key));
-                })
+                .filter(service -> !isSelected(Optional.of(file), service)
+                        && !file.inactive().contains(SwarmNames.service(file.name(), definingKey(service))))
                 .toList();
+    }
+
+    /** A one-off command belongs to the service that it ran. */
+    private static String definingKey(Service service) {
+        return service.getSpec().getTask().getContainer().getLabelsOrDefault(SingleNodeBinding.SERVICE_LABEL, "");
     }
 
     static void warnAboutOrphans(List<Service> orphans, Session session) {

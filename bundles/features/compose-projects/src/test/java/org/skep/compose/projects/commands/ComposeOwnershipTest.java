@@ -91,7 +91,7 @@ class ComposeOwnershipTest {
         volume("shop_data", false);
         volume("shop_db_shop", false);
 
-        run(down(), "-v");
+        run(down(), "-v", "--profile", "tools");
 
         assertThat(control.stacks.calls).containsExactly("remove shop");
         assertThat(control.volumes).isEmpty();
@@ -129,6 +129,23 @@ class ComposeOwnershipTest {
         assertThat(control.services).containsExactly(wiki);
 
         run(new ComposeRm(control, CLOCK), "-f", "-s", "--project-name", "shop");
+
+        assertThat(control.services).isEmpty();
+    }
+
+    @Test
+    void commandsLeaveTheServicesOfInactiveProfiles() {
+        service("db", HERE);
+        Service tool = service("tool", HERE);
+
+        run(new ComposeRm(control, CLOCK), "-f", "-s");
+        run(down(), "--remove-orphans");
+
+        assertThat(control.services).containsExactly(tool);
+        assertThat(control.stacks.calls).isEmpty();
+        assertThat(session.stderr()).contains("shop_tool, whose profile is not active");
+
+        run(new ComposeRm(control, CLOCK), "-f", "-s", "--profile", "tools");
 
         assertThat(control.services).isEmpty();
     }
