@@ -127,7 +127,10 @@ abstract class HostNetworkCases extends SharedSwarmCases {
         SwarmFixture.eventually(
                 "the temporary network is removed",
                 () -> !docker(host, "network ls").expectSuccess().contains("skep-config-"));
-        docker(host, "network rm left").expectSuccess();
+        // The engine releases the configuration after it has stopped listing the network.
+        SwarmFixture.eventually(
+                "the configuration is unused",
+                () -> docker(host, "network rm left").status() == 0);
     }
 
     private void assertResponses(String version) {
