@@ -257,6 +257,8 @@ class FullManagerIT {
                 "stack diff other -c " + repeat("services", 3_000, "{image: a}"),
                 "stack config -c " + repeat("services", 400, "{image: a, env_file: large.env}"),
                 "stack config -c " + repeat("services", 300, "{extends: {file: base.yml, service: base}}"),
+                "stack config --env-file " + write("variable.env", "X=" + "x".repeat(100_000)) + " -c "
+                        + repeat("services", 500, "{image: a, command: ['a${X}', 'b${X}']}"),
                 "stack config -c " + repeat("configs", 100, "{file: config}"),
                 "source " + batch)) {
             assertRefused(concurrently(manager -> manager.skep(command)));

@@ -158,8 +158,7 @@ final class ResourceDraft {
         if (!file.isEmpty()) {
             content = project.referencedFiles().read(file, maxBytes, filePosition.reportingTo(contentProblems));
         } else if (!variable.isEmpty()) {
-            content = Optional.ofNullable(
-                            variablePosition.origin().environment().get(variable))
+            content = Optional.ofNullable(variablePosition.origin().variable(variable))
                     .map(value -> value.getBytes(StandardCharsets.UTF_8));
             if (content.isEmpty()) {
                 variablePosition

@@ -79,7 +79,7 @@ public record KeyValueParser(boolean inheritFromEnvironment) implements ValuePar
             return ScalarParser.STRING.read(value, where.child(name, value.position()));
         }
         return inheritFromEnvironment
-                ? Optional.ofNullable(value.position().origin().environment().get(name))
+                ? Optional.ofNullable(value.position().origin().variable(name))
                 : Optional.of("");
     }
 }

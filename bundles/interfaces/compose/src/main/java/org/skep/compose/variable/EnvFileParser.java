@@ -239,6 +239,7 @@ public final class EnvFileParser {
     private String lookUp(String name) {
         String value = origin.environment().getOrDefault(name, variables.get(name));
         substitutedLength += value == null ? 0 : value.length();
+        ParserMemory.reserve(value == null ? 0 : (long) ParserMemory.BYTES_PER_CHARACTER * value.length());
         return value;
     }
 

@@ -54,8 +54,7 @@ public final class NodeInterpolator {
         if (scalar.text().indexOf('$') < 0) {
             return scalar;
         }
-        var variables =
-                new WarningVariableSource(scalar.position().origin().environment()::get, scalar.position(), problems);
+        var variables = new WarningVariableSource(scalar.position().origin()::variable, scalar.position(), problems);
         try {
             String text = Interpolation.expand(scalar.text(), variables);
             return new Scalar(scalar.position(), scalar.tag(), text, scalar.quoted(), scalar.text());
