@@ -433,6 +433,8 @@ public final class DataPlane {
                     null);
         }
         try {
+            // While the engine was busy, updateRules may have deleted the interface, which no recorded network used.
+            setUpEncryption(overlay);
             links.setUp(overlay, dataAddress);
             ipv6.setUp(overlay);
             routing.setUp(overlay);

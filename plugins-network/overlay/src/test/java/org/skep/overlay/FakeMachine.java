@@ -44,6 +44,9 @@ public final class FakeMachine implements HostSystem, BridgeNetworks, ContainerM
     final AtomicInteger listCalls = new AtomicInteger();
     volatile CompletableFuture<Void> engineResponds = CompletableFuture.completedFuture(null);
 
+    /** The driver updates its rules while it waits for the engine. */
+    public Runnable whileEngineCreates = () -> {};
+
     public boolean bridgeFilter = true;
 
     /** The IDs of the networks that have a container connected. */
@@ -290,6 +293,7 @@ public final class FakeMachine implements HostSystem, BridgeNetworks, ContainerM
 
     @Override
     public synchronized void create(NetworkDescription network, OverlayNetwork overlay, int mtu) {
+        whileEngineCreates.run();
         if (rejectedNetworks.contains(network.id())) {
             throw SkepException.external("NETWORK_REFUSED", "no bridge for " + network.id(), "", null);
         }

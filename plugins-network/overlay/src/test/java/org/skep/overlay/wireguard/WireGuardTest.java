@@ -1,6 +1,7 @@
 package org.skep.overlay.wireguard;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
@@ -78,6 +79,18 @@ class WireGuardTest {
         assertThat(machine.interfaceIndex(HostSystem.WIREGUARD_LINK)).isPresent();
         plane.release(map(), "s");
         assertThat(machine.interfaceIndex(HostSystem.WIREGUARD_LINK)).isEmpty();
+    }
+
+    @Test
+    void interfaceOutlastsAnUpdateWhileTheEngineIsSlow() throws Exception {
+        wireGuard.detect();
+        plane.ensure(map(), TwoHostSwarm.FRONT);
+        machine.whileEngineCreates =
+                () -> assertThatCode(() -> plane.reconcile(map())).doesNotThrowAnyException();
+
+        plane.ensure(map(), SAFE);
+
+        assertThat(machine.interfaceIndex(HostSystem.WIREGUARD_LINK)).isPresent();
     }
 
     @Test
