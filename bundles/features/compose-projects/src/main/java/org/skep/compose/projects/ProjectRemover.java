@@ -29,6 +29,7 @@ import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.Node;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.control.RemoveVolumeRequest;
@@ -83,7 +84,7 @@ public record ProjectRemover(ComposeProjects projects, String project, Optional<
                         .println("Keeping service " + Names.of(service) + ", whose profile is not active"));
         volumes.get(false).forEach(volume -> session.err()
                 .println("Keeping volume " + Names.of(volume)
-                        + ", which the Compose files do not declare, or another service mounts"));
+                        + ", which no selected service of the Compose files mounts, or another service mounts"));
         session.err().flush();
         new ServiceWaiter(control(), projects.clock(), Optional.empty()).awaitRemoved(changes, session);
         if (options.volumes()) {
@@ -162,21 +163,29 @@ public record ProjectRemover(ComposeProjects projects, String project, Optional<
     private boolean isNamed(Volume volume, List<Service> removed) {
         String name = Names.of(volume);
         return file.isEmpty()
-                || file.get().volumes().values().stream()
-                        .anyMatch(declared -> !declared.external()
-                                && declared.spec().getAnnotations().getName().equals(name))
-                || removed.stream().anyMatch(service -> mounts(service)
+                || (file.get().volumes().values().stream()
+                                .anyMatch(declared -> !declared.external()
+                                        && declared.spec()
+                                                .getAnnotations()
+                                                .getName()
+                                                .equals(name))
+                        && file.get().services().values().stream()
+                                .flatMap(service -> mounts(service.spec()))
+                                .anyMatch(mount -> mount.getSource().equals(name)))
+                || removed.stream().anyMatch(service -> mounts(service.getSpec())
                         .anyMatch(mount -> mount.getSource().equals(name)
                                 && LegacyVolumes.name(Names.of(service), mount).equals(name)));
     }
 
     private static boolean isMounted(Volume volume, List<Service> services) {
-        return services.stream().flatMap(ProjectRemover::mounts).anyMatch(mount -> mount.getSource()
-                .equals(Names.of(volume)));
+        return services.stream()
+                .map(Service::getSpec)
+                .flatMap(ProjectRemover::mounts)
+                .anyMatch(mount -> mount.getSource().equals(Names.of(volume)));
     }
 
-    private static Stream<Mount> mounts(Service service) {
-        return service.getSpec().getTask().getContainer().getMountsList().stream();
+    private static Stream<Mount> mounts(ServiceSpec service) {
+        return service.getTask().getContainer().getMountsList().stream();
     }
 
     private void requireLocal(Volume volume, Node self) {

@@ -51,8 +51,8 @@ class ComposeOwnershipTest {
         Files.writeString(directory.resolve("compose.yaml"), """
                 services:
                   db: {image: db, volumes: ["data:/data"]}
-                  tool: {image: db, profiles: [tools]}
-                volumes: {data: }
+                  tool: {image: db, profiles: [tools], volumes: ["backups:/backups"]}
+                volumes: {data: {}, backups: {}, unused: {}}
                 """);
     }
 
@@ -148,6 +148,20 @@ class ComposeOwnershipTest {
         run(new ComposeRm(control, CLOCK), "-f", "-s", "--profile", "tools");
 
         assertThat(control.services).isEmpty();
+    }
+
+    @Test
+    void downDeletesOnlyTheVolumesThatTheSelectedServicesOfTheFileMount() {
+        service("db", HERE, "shop_data");
+        List.of("shop_data", "shop_backups", "shop_unused").forEach(name -> volume(name, true));
+
+        run(down(), "-v");
+
+        assertThat(control.volumes).extracting(Names::of).containsExactly("shop_backups", "shop_unused");
+
+        run(down(), "-v", "--profile", "tools");
+
+        assertThat(control.volumes).extracting(Names::of).containsExactly("shop_unused");
     }
 
     @Test
