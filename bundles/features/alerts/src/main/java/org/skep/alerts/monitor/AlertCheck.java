@@ -3,6 +3,7 @@ package org.skep.alerts.monitor;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
@@ -37,6 +38,10 @@ public final class AlertCheck implements SwarmCheck {
             "root-ca-expiring");
 
     private static final Set<String> EXPLAIN_STUCK_SERVICE = Set.of("update-paused", "crash-loop", "job-failed");
+
+    /** This reason has the remedy. Other reasons can quote a specification, which must stay out of bug reports. */
+    private static final Pattern LOST_DATA =
+            Pattern.compile("the data of .* is on node \\S+, which (is down|was removed);");
 
     private final Swarm swarm;
 
@@ -75,7 +80,6 @@ public final class AlertCheck implements SwarmCheck {
                 .toList();
     }
 
-    /** The scheduler's reason has the remedy. Unlike the error of a task that has started, it quotes no secrets. */
     private static Finding stuck(ServiceInfo service, SwarmView view) {
         String explain = "service explain " + service.name();
         Optional<String> reason = view.tasks(service.id()).stream()
@@ -87,7 +91,12 @@ public final class AlertCheck implements SwarmCheck {
         return Finding.error(
                         "Service " + service.name() + " is stuck: " + FailureText.describe(service.reason(), explain),
                         "The service has fewer running tasks than it requires.",
-                        reason.map(text -> "A task waits: " + text + ". ").orElse("") + "See \"" + explain + "\".")
+                        reason.map(text -> "A task waits: "
+                                        + (LOST_DATA.matcher(text).find()
+                                                ? text + "; see \"" + explain + "\""
+                                                : FailureText.describe(text, explain))
+                                        + ".")
+                                .orElse("See \"" + explain + "\"."))
                 .errorOnlyIf(!service.definition().job());
     }
 
