@@ -45,6 +45,8 @@ class RandomRunTest {
                     "(Create|Update|Change|Remove|Purge)Plugins?|SetPluginSettings|CommitPluginTransaction|BeginUpgrade",
                     "there is no OSGi framework"),
             Map.entry("WriteMigration|LeaveSwarmMode", "there is no engine in swarm mode"),
+            Map.entry("LanRangeController", "the simulated engine has no macvlan or ipvlan networks"),
+            Map.entry("PruneLogs|OneOffRemover", "the feature affects only tasks that have ended"),
             Map.entry(
                     "Login|Logout|ChangeUser|GetJoinToken|GetUnlockKey|RotateRoot|Relabel(Config|Secret)|RemoveConfig|(Create|Remove)Network|CreateVolume|Sampler|PortRequester",
                     "the feature stops no task"),
