@@ -21,6 +21,9 @@ public final class ReadHandlers {
     /** The field names and default values in the JSON of an object, which the serialized object does not have. */
     private static final long JSON_OVERHEAD_BYTES = 400;
 
+    /** While an object is encoded, its data exists as bytes, as Base64, and in the buffers for its JSON. */
+    private static final long ENCODING_COPIES = 8;
+
     private final SharedReads sharedReads = new SharedReads(Duration.ofSeconds(1));
     private final MemoryBudget budget;
 
@@ -48,16 +51,21 @@ public final class ReadHandlers {
     }
 
     private static long estimateJsonBytes(Collection<? extends Message> objects) {
-        return objects.stream()
-                .mapToLong(object -> JSON_OVERHEAD_BYTES + 2L * object.getSerializedSize())
-                .sum();
+        long total = 0;
+        long largest = 0;
+        for (Message object : objects) {
+            total += JSON_OVERHEAD_BYTES + 2L * object.getSerializedSize();
+            largest = Math.max(largest, object.getSerializedSize());
+        }
+        return total + ENCODING_COPIES * largest;
     }
 
     /** @param read returns the response as maps and lists; the response may depend only on the user's stacks */
     public RouteHandler of(Function<ApiCall, Object> read) {
         return encoded(call -> {
             Object tree = read.apply(call);
-            return budget.reserve(tree, OutputSize.ofTree(tree), () -> ApiCall.toJsonLine(tree));
+            // Unlike the shell, this code holds the whole JSON as text and as bytes.
+            return budget.reserve(tree, 2 * OutputSize.ofTree(tree), () -> ApiCall.toJsonLine(tree));
         });
     }
 
