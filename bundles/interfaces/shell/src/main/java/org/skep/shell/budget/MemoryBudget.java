@@ -13,8 +13,8 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.SkepException;
 import org.skep.api.util.RequestMemory;
-import org.skep.control.StateMemory;
 import org.skep.protocol.ManagerCapacity;
+import org.skep.protocol.StateMemory;
 import org.skep.protocol.value.ByteSize;
 
 /**

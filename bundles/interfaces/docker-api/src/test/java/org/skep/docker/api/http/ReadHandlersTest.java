@@ -71,7 +71,7 @@ class ReadHandlersTest {
 
     @Test
     void refusesALargeListBeforeItEncodesAnyObject() {
-        List<BytesValue> objects = Collections.nCopies(8, BytesValue.of(ByteString.copyFrom(new byte[LIMIT / 8])));
+        List<BytesValue> objects = Collections.nCopies(16, BytesValue.of(ByteString.copyFrom(new byte[LIMIT / 16])));
         List<BytesValue> encoded = new ArrayList<>();
 
         assertThatThrownBy(() -> reads.encodeList(objects, encoded::add))

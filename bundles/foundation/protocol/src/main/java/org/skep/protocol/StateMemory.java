@@ -1,4 +1,4 @@
-package org.skep.control;
+package org.skep.protocol;
 
 /** The heap that the swarm's state takes on this manager. */
 public interface StateMemory {
