@@ -24,7 +24,7 @@ public record ComposeProjects(
         this(control, List.of(), clock, session);
     }
 
-    /** Starts the services that are stopped or have exited, and waits until they are running. */
+    /** Starts the services and their dependencies that are stopped or have exited, and waits until they are running. */
     public void start(ProjectServices projectServices, List<String> names) throws InterruptedException {
         if (projectServices.all().isEmpty()) {
             throw SkepException.user(
@@ -32,7 +32,10 @@ public record ComposeProjects(
                     "project " + projectServices.project() + " has no services to start",
                     "\"compose up -d\" creates its services");
         }
-        startAndWait(projectServices.project(), projectServices.findExcludingOneOffs(names));
+        startAndWait(
+                projectServices.project(),
+                new DependencyGraph(projectServices.all())
+                        .withDependencies(projectServices.findExcludingOneOffs(names)));
     }
 
     /** @param killAfter overrides the services' stop grace period */
@@ -52,7 +55,7 @@ public record ComposeProjects(
         List<Service> selected = projectServices.findExcludingOneOffs(names);
         List<Service> services = noDeps
                 ? selected
-                : new RestartDependents(projectServices.findExcludingOneOffs(List.of())).withDependents(selected);
+                : new DependencyGraph(projectServices.findExcludingOneOffs(List.of())).withDependents(selected);
         startAndWait(projectServices.project(), stopAndWait(projectServices, services, killAfter));
     }
 

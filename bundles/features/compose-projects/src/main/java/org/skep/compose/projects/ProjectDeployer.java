@@ -180,7 +180,7 @@ public record ProjectDeployer(
                 .filter(change -> change.getAction() == Action.CREATE)
                 .map(StackChange::getId)
                 .collect(Collectors.toSet());
-        new RestartDependents(all)
+        new DependencyGraph(all)
                 .withDependents(restarted).stream()
                         .filter(service ->
                                 !replacedIds.contains(service.getId()) && !createdIds.contains(service.getId()))

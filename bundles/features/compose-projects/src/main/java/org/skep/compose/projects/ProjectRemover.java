@@ -60,7 +60,7 @@ public record ProjectRemover(ComposeProjects projects, String project, Optional<
         List<Service> kept = Stream.concat(selected.get(false).stream(), stack.others().stream())
                 .toList();
         Map<Boolean, List<Volume>> volumes = (options.volumes() ? volumes() : Stream.<Volume>empty())
-                .collect(Collectors.partitioningBy(volume -> isNamed(volume, removed) && !isMounted(volume, kept)));
+                .collect(Collectors.partitioningBy(volume -> isSelected(volume, removed) && !isMounted(volume, kept)));
         Node self = control().nodes().get("self");
         volumes.get(true).forEach(volume -> requireLocal(volume, self));
 
@@ -160,21 +160,28 @@ public record ProjectRemover(ComposeProjects projects, String project, Optional<
                 .filter(volume -> project.equals(Stacks.nameOf(volume.getSpec().getAnnotations())));
     }
 
-    private boolean isNamed(Volume volume, List<Service> removed) {
+    private boolean isSelected(Volume volume, List<Service> removed) {
         String name = Names.of(volume);
-        return file.isEmpty()
-                || (file.get().volumes().values().stream()
-                                .anyMatch(declared -> !declared.external()
-                                        && declared.spec()
-                                                .getAnnotations()
-                                                .getName()
-                                                .equals(name))
-                        && file.get().services().values().stream()
-                                .flatMap(service -> mounts(service.spec()))
-                                .anyMatch(mount -> mount.getSource().equals(name)))
-                || removed.stream().anyMatch(service -> mounts(service.getSpec())
-                        .anyMatch(mount -> mount.getSource().equals(name)
-                                && LegacyVolumes.name(Names.of(service), mount).equals(name)));
+        return file.map(named -> declares(named, name) && isMountedIn(named, name)).orElse(true)
+                || removed.stream().anyMatch(service -> hasAnonymousVolume(service, name));
+    }
+
+    private static boolean declares(Project file, String volume) {
+        return file.volumes().values().stream()
+                .filter(declared -> !declared.external())
+                .anyMatch(declared -> declared.spec().getAnnotations().getName().equals(volume));
+    }
+
+    private static boolean hasAnonymousVolume(Service service, String volume) {
+        return mounts(service.getSpec())
+                .filter(mount -> mount.getSource().equals(volume))
+                .anyMatch(mount -> LegacyVolumes.name(Names.of(service), mount).equals(volume));
+    }
+
+    private static boolean isMountedIn(Project file, String volume) {
+        return file.services().values().stream()
+                .flatMap(service -> mounts(service.spec()))
+                .anyMatch(mount -> mount.getSource().equals(volume));
     }
 
     private static boolean isMounted(Volume volume, List<Service> services) {

@@ -1,5 +1,6 @@
 package org.skep.compose.projects.commands;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -24,7 +25,7 @@ import org.skep.api.runtime.ContainerLabels;
 import org.skep.api.swarm.ServiceOption;
 import org.skep.builds.EngineImageBuilder;
 import org.skep.compose.projects.ProjectServices;
-import org.skep.compose.projects.RestartDependents;
+import org.skep.compose.projects.DependencyGraph;
 import org.skep.control.ServiceChanges.Follower;
 import org.skep.control.Stacks;
 import org.skep.control.status.ServiceState;
@@ -650,6 +651,24 @@ class ComposeCommandsTest {
     }
 
     @Test
+    void startAlsoStartsTheDependenciesOfANamedService() throws IOException {
+        given("services: {db: {image: a}, api: {image: a}, web: {image: a}, other: {image: a}}");
+        Map<String, String> dependencies = Map.of("api", "shop_db", "web", "shop_api", "other", "shop_web");
+        for (String name : List.of("db", "api", "web", "other")) {
+            Service.Builder stopped = inProject(name, 0).toBuilder().setReplicasBeforeStop(1);
+            stopped.getSpecBuilder().getReplicatedBuilder().setResting(true);
+            stopped.getSpecBuilder().addDependsOnBuilder().setService(dependencies.getOrDefault(name, "removed"));
+            control.services.set(control.services.size() - 1, stopped.build());
+        }
+
+        printed(new ComposeStart(control, CLOCK), "web");
+
+        assertThat(List.of("db", "api", "web", "other"))
+                .map(name -> spec(name).getReplicated().getReplicas())
+                .containsExactly(1L, 1L, 1L, 0L);
+    }
+
+    @Test
     void stopDoesNotWaitForANodeThatIsDown() {
         Node.Builder down = Fakes.node("n2", "host2", false).toBuilder();
         down.getStatusBuilder().setState(NodeStatus.State.DOWN);
@@ -937,7 +956,7 @@ class ComposeCommandsTest {
         follower.getSpecBuilder().addDependsOnBuilder().setService("shop_db").setRestart(true);
         control.services.set(1, follower.build());
 
-        assertThat(new RestartDependents(control.services).withDependents(List.of(db)))
+        assertThat(new DependencyGraph(control.services).withDependents(List.of(db)))
                 .extracting(Service::getId)
                 .containsExactly(db.getId(), web.getId());
     }

@@ -1,0 +1,49 @@
+package org.skep.compose.projects;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.skep.protocol.Names;
+import org.skep.protocol.Service;
+import org.skep.protocol.ServiceDependency;
+
+/**
+ * Follows the {@code depends_on} entries of a project's services.
+ *
+ * @param all all services of the project
+ */
+public record DependencyGraph(List<Service> all) {
+
+    /** Returns the given services, and the services that restart with them because of {@code restart: true}. */
+    public List<Service> withDependents(List<Service> restarted) {
+        return expand(
+                restarted, (service, other) -> entries(other, service).anyMatch(ServiceDependency::getRestart));
+    }
+
+    /** Returns the given services and their transitive dependencies. */
+    List<Service> withDependencies(List<Service> started) {
+        return expand(started, (service, other) -> entries(service, other).findAny().isPresent());
+    }
+
+    private static Stream<ServiceDependency> entries(Service dependent, Service dependency) {
+        return dependent.getSpec().getDependsOnList().stream()
+                .filter(entry -> entry.getService().equals(Names.of(dependency)));
+    }
+
+    private List<Service> expand(List<Service> first, BiPredicate<Service, Service> leadsTo) {
+        List<Service> result = new ArrayList<>(first);
+        Set<String> names = first.stream().map(Names::of).collect(Collectors.toCollection(HashSet::new));
+        for (int i = 0; i < result.size(); i++) {
+            for (Service other : all) {
+                if (leadsTo.test(result.get(i), other) && names.add(Names.of(other))) {
+                    result.add(other);
+                }
+            }
+        }
+        return result;
+    }
+}
