@@ -34,7 +34,7 @@ public record ComposeProjects(
         }
         startAndWait(
                 projectServices.project(),
-                new DependencyGraph(projectServices.all())
+                new DependencyGraph(projectServices.findExcludingOneOffs(List.of()))
                         .withDependencies(projectServices.findExcludingOneOffs(names)));
     }
 
@@ -87,8 +87,10 @@ public record ComposeProjects(
     }
 
     private void startAndWait(String project, List<Service> services) throws InterruptedException {
+        // A dependency that is still stopped would not delay the tasks of its dependents.
+        List<Service> ordered = new DependencyGraph(services).dependenciesFirst();
         startStop()
-                .awaitStarted(project, services.stream().map(startStop()::start).toList());
+                .awaitStarted(project, ordered.stream().map(startStop()::start).toList());
     }
 
     List<Service> stopAndWait(ProjectServices projectServices, List<Service> services, Optional<Duration> killAfter)

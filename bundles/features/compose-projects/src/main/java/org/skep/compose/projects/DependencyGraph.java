@@ -14,19 +14,37 @@ import org.skep.protocol.ServiceDependency;
 /**
  * Follows the {@code depends_on} entries of a project's services.
  *
- * @param all all services of the project
+ * @param all the services that the command may act on
  */
 public record DependencyGraph(List<Service> all) {
 
     /** Returns the given services, and the services that restart with them because of {@code restart: true}. */
     public List<Service> withDependents(List<Service> restarted) {
-        return expand(
-                restarted, (service, other) -> entries(other, service).anyMatch(ServiceDependency::getRestart));
+        return expand(restarted, (service, other) -> entries(other, service).anyMatch(ServiceDependency::getRestart));
     }
 
     /** Returns the given services and their transitive dependencies. */
     List<Service> withDependencies(List<Service> started) {
-        return expand(started, (service, other) -> entries(service, other).findAny().isPresent());
+        return expand(started, DependencyGraph::dependsOn);
+    }
+
+    /** Returns all services, each after its dependencies. */
+    List<Service> dependenciesFirst() {
+        List<Service> ordered = new ArrayList<>();
+        Set<String> visited = new HashSet<>();
+        all.forEach(service -> visit(service, visited, ordered));
+        return ordered;
+    }
+
+    private void visit(Service service, Set<String> visited, List<Service> ordered) {
+        if (visited.add(service.getId())) {
+            all.stream().filter(other -> dependsOn(service, other)).forEach(other -> visit(other, visited, ordered));
+            ordered.add(service);
+        }
+    }
+
+    private static boolean dependsOn(Service dependent, Service dependency) {
+        return entries(dependent, dependency).findAny().isPresent();
     }
 
     private static Stream<ServiceDependency> entries(Service dependent, Service dependency) {

@@ -63,7 +63,7 @@ public final class ComposeDown implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        Optional<Project> file = project.readUnlessOnlyNamed(session);
+        Optional<Project> file = project.readUnlessOnlyNamed(session, List.of());
         return new ProjectRemover(
                         new ComposeProjects(control, containerEngines, clock, session),
                         file.map(Project::name).orElseGet(() -> project.name(session)),

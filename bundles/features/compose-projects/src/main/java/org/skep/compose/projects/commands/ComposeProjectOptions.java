@@ -110,16 +110,16 @@ public final class ComposeProjectOptions {
      * @throws org.skep.api.SkepException with the first error in the files
      */
     String name(Session session) {
-        return name.isEmpty() ? readValid(session).name() : name;
+        return name.isEmpty() ? readValid(session, List.of()).name() : name;
     }
 
     /** As in Docker Compose, a project name without {@code --file} selects the project without reading any file. */
-    Optional<Project> readUnlessOnlyNamed(Session session) {
-        return !name.isEmpty() && files.isEmpty() ? Optional.empty() : Optional.of(readValid(session));
+    Optional<Project> readUnlessOnlyNamed(Session session, List<String> services) {
+        return !name.isEmpty() && files.isEmpty() ? Optional.empty() : Optional.of(readValid(session, services));
     }
 
-    private Project readValid(Session session) {
-        Project project = inspect(session, List.of());
+    private Project readValid(Session session, List<String> services) {
+        Project project = inspect(session, services);
         project.problems().stream().filter(Problem::fatal).findFirst().ifPresent(ComposeProjectOptions::throwInvalid);
         return project;
     }

@@ -39,6 +39,14 @@ public final class ComposeRm extends ServicesCommand {
             description = "Stop the services before removing them")
     private boolean stop;
 
+    @Option(
+            names = {"-v", "--volumes"},
+            hidden = true,
+            description = "Ignored; anonymous volumes are always removed")
+    void ignoreVolumes(boolean ignored) {
+        // Accepted for compatibility with Docker Compose.
+    }
+
     private final InstantSource clock;
 
     @Activate

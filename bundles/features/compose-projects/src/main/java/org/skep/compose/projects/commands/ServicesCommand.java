@@ -32,7 +32,7 @@ abstract class ServicesCommand implements ShellCommand {
 
     /** Like {@link #projectServices}, for a command that must not change the services of other Compose files. */
     final ProjectServices servicesToChange(Session session) {
-        return project.readUnlessOnlyNamed(session)
+        return project.readUnlessOnlyNamed(session, services)
                 .map(file -> new ProjectServices(control, file.name(), Optional.of(file)))
                 .orElseGet(() -> projectServices(session));
     }

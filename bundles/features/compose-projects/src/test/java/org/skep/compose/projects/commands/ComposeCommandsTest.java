@@ -1,5 +1,10 @@
 package org.skep.compose.projects.commands;
 
+import java.util.Set;
+import java.util.LinkedHashSet;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.ArrayList;
 import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -650,22 +655,42 @@ class ComposeCommandsTest {
         assertThat(spec("web").getReplicated().getReplicas()).isEqualTo(2);
     }
 
-    @Test
-    void startAlsoStartsTheDependenciesOfANamedService() throws IOException {
-        given("services: {db: {image: a}, api: {image: a}, web: {image: a}, other: {image: a}}");
-        Map<String, String> dependencies = Map.of("api", "shop_db", "web", "shop_api", "other", "shop_web");
-        for (String name : List.of("db", "api", "web", "other")) {
-            Service.Builder stopped = inProject(name, 0).toBuilder().setReplicasBeforeStop(1);
-            stopped.getSpecBuilder().getReplicatedBuilder().setResting(true);
-            stopped.getSpecBuilder().addDependsOnBuilder().setService(dependencies.getOrDefault(name, "removed"));
-            control.services.set(control.services.size() - 1, stopped.build());
+    private void stoppedWithDependencies(String name, String... dependencies) {
+        Service.Builder stopped = inProject(name, 0).toBuilder().setReplicasBeforeStop(1);
+        stopped.getSpecBuilder().getReplicatedBuilder().setResting(true);
+        for (String dependency : dependencies) {
+            stopped.getSpecBuilder().addDependsOnBuilder().setService("shop_" + dependency);
         }
+        control.services.set(control.services.size() - 1, stopped.build());
+    }
 
-        printed(new ComposeStart(control, CLOCK), "web");
+    /** A dependency without replicas delays nothing, so the order of the updates matters. */
+    @ParameterizedTest
+    @CsvSource({"app, db migrate app", "'', db migrate app other", "tool, helper tool"})
+    void startSelectsTheServicesOfUpAndStartsDependenciesFirst(String named, String expected) throws IOException {
+        given("""
+                services:
+                  app: {image: a, depends_on: {migrate: {condition: service_started}, seed: {condition: service_started, required: false}}}
+                  migrate: {image: a, depends_on: [db]}
+                  db: {image: a}
+                  other: {image: a, depends_on: [app]}
+                  seed: {image: a, profiles: [seed]}
+                  tool: {image: a, profiles: [tools], depends_on: [helper]}
+                  helper: {image: a, profiles: [tools]}
+                """);
+        stoppedWithDependencies("app", "migrate", "seed", "orphan", "removed");
+        stoppedWithDependencies("migrate", "db");
+        stoppedWithDependencies("other", "app");
+        stoppedWithDependencies("tool", "helper");
+        List.of("db", "seed", "orphan", "helper").forEach(this::stoppedWithDependencies);
+        Set<String> started = new LinkedHashSet<>();
+        control.afterServiceUpdate = () -> control.services.stream()
+                .filter(service -> service.getSpec().getReplicated().getReplicas() > 0)
+                .forEach(service -> started.add(service.getSpec().getAnnotations().getName().replace("shop_", "")));
 
-        assertThat(List.of("db", "api", "web", "other"))
-                .map(name -> spec(name).getReplicated().getReplicas())
-                .containsExactly(1L, 1L, 1L, 0L);
+        printed(new ComposeStart(control, CLOCK), named.isEmpty() ? new String[0] : new String[] {named});
+
+        assertThat(String.join(" ", started)).isEqualTo(expected);
     }
 
     @Test
