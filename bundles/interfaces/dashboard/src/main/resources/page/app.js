@@ -1,10 +1,10 @@
 // Entry point: routing, the navigation bar and sign-in.
 
-import { post } from './actions.js';
+import { closeDialogs } from './actions.js';
+import { errorOf, post } from './commands.js';
 import { h, render } from './dom.js';
-import { findProblems } from './health.js';
-import { live, subscribe } from './state.js';
-import { highlightService, refreshTimes, relativeTime } from './components.js';
+import { connect, live } from './state.js';
+import { highlightService, refreshTimes, relativeTime, statusDetails } from './components.js';
 import { openSearch } from './search.js';
 import { pluginPages, sectionsOf } from './sections.js';
 import { pluralize } from './format.js';
@@ -41,6 +41,8 @@ const main = document.getElementById('main');
 const connectionBanner = document.getElementById('connection');
 const announcer = document.getElementById('announcer');
 
+let signInError = '';
+
 /** Decodes a path segment. A URL that was typed by hand may be malformed. */
 function decodeSegment(segment) {
   try {
@@ -57,15 +59,15 @@ function draw() {
   const subject = ownPage ? rest[1] : (VIEWS[section] && live[section]?.find(each => each.id === rest[0])?.name) || rest[0];
   document.title = `${subject ? `${subject} – ` : ''}${ownPage?.title ?? title} – Skep`;
   render(header, navigationBar(ownPage?.path ?? section));
-  render(connectionBanner, live.connection === 'lost' && h('p', null, h('strong', null, 'Connection lost'), live.lastUpdate ? [', last updated ', relativeTime(live.lastUpdate)] : '', '. Reconnecting.'));
-  main.classList.toggle('stale', live.connection === 'lost' && live.lastUpdate > 0);
+  render(connectionBanner, signInError && h('p', null, signInError), live.readAt > 0 && live.outdated && outdatedBanner());
+  main.classList.toggle('stale', live.readAt > 0 && live.outdated !== '');
+  if (live.connection === 'signedOut') closeDialogs();
   if (live.connection === 'signedOut') render(main, h('div', { key: 'out' }, signInPage()));
-  else if (!live.lastUpdate) render(main, h('p', { key: 'new', class: 'none' }, live.connection === 'lost' ? 'Cannot connect to skepd.' : 'Loading…'));
-  else if (!live.nodes.length && !live.swarm.managers) render(main, h('div', { key: 'none' }, noClusterStatePage()));
+  else if (!live.readAt) render(main, h('div', { key: 'unknown' }, unknownStatePage()));
   else render(main, h('div', { key: section + (rest[0] ?? '') + (ownPage ? subject : '') }, (rest[0] && detailView ? detailView : listView)(live, rest, new URLSearchParams(location.search))));
   // Pages without sections need only the list of the plug-ins' pages.
   const hasSections = ['', 'plugins', 'pages'].includes(section) || (['services', 'nodes', 'stacks'].includes(section) && rest[0]);
-  if (live.lastUpdate && !hasSections) sectionsOf('none');
+  if (live.readAt && !hasSections) sectionsOf('none');
   announceNewProblems();
 }
 
@@ -78,9 +80,9 @@ function navigationLinks() {
 
 const navigationBar = section => [
   h('a', { class: 'brand', href: '/', title: 'Overview', 'aria-current': section === '' ? 'page' : undefined }, h('svg', { viewBox: '0 0 32 32', 'aria-hidden': 'true' }, h('path', { d: LOGO_PATH })), 'Skep'),
-  h('nav', { 'aria-label': 'Views' }, navigationLinks().map(([path, title]) =>
+  h('nav', { 'aria-label': 'Views' }, live.me.user && navigationLinks().map(([path, title]) =>
     h('a', { href: `/${path}`, 'aria-current': path === section ? 'page' : undefined }, title))),
-  h('button', { type: 'button', class: 'find', onclick: () => openSearch(navigate) }, 'Search', h('kbd', null, '/')),
+  live.me.user && h('button', { type: 'button', class: 'find', onclick: () => openSearch(navigate) }, 'Search', h('kbd', null, '/')),
   h('button', { type: 'button', class: 'theme', title: 'Toggle dark mode', 'aria-label': 'Toggle dark mode', onclick: toggleTheme },
     h('svg', { viewBox: '0 0 16 16', 'aria-hidden': 'true' }, h('path', { d: 'M8 1a7 7 0 1 0 0 14A7 7 0 0 0 8 1zm0 1.600v10.800A5.400 5.400 0 0 1 8 2.600z' }))),
   live.me.user && h('button', { type: 'button', class: 'me', title: 'Sign out', onclick: signOut }, live.me.user, h('small', null, live.me.role)),
@@ -97,7 +99,7 @@ function toggleTheme() {
 const announceTheme = () => dispatchEvent(new Event('theme'));
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', announceTheme);
 
-const signOut = () => confirm(`Sign out ${live.me.user}?`) && post('/leave').then(async response => (response.ok ? location.assign('/') : alert(`You are still signed in: ${await response.text()}`)));
+const signOut = () => confirm(`Sign out ${live.me.user}?`) && post('/leave').then(async response => (response.ok ? location.assign('/') : alert(`You are still signed in: ${await errorOf(response)}`)));
 
 const signInPage = () =>
   h('div', { class: 'empty-page' },
@@ -106,27 +108,31 @@ const signInPage = () =>
     h('pre', { class: 'code-block' }, 'skep ui'),
     h('p', { class: 'muted' }, 'The URL can be used once and expires after one minute.'));
 
-/** Explains why this node has no cluster state, and what to do. */
-function noClusterStatePage() {
-  const code = text => h('code', null, text);
-  const [title, advice] = {
-    active: ['This node is a worker', ['Only managers have the cluster state. Run ', code('skep ui'), ' on a manager.']],
-    inactive: ['This node is not part of a swarm', ['Create a swarm with ', code('skep swarm init'), ', or join an existing swarm.']],
-  }[live.swarm.state] ?? [`This node is ${live.swarm.state}`, live.swarm.problem];
-  return h('div', { class: 'empty-page' }, h('h1', null, title), h('p', null, advice));
-}
+const outageDetails = () => live.connection === 'connected' && live.swarm.outdated && statusDetails(live.swarm.status);
+
+const outdatedBanner = () =>
+  h('div', null,
+    h('p', null, h('strong', null, `${live.outdated}.`), ' This page shows old data, from ', relativeTime(live.readAt), live.connection === 'lost' ? '. Reconnecting.' : '.'),
+    outageDetails());
+
+const unknownStatePage = () =>
+  live.outdated
+    ? h('div', { class: 'empty-page' }, h('h1', null, live.outdated), h('p', null, 'The state of the swarm is unknown.'), outageDetails())
+    : h('p', { class: 'none' }, 'Loading…');
 
 /** Announces new problems, and no other changes, to screen readers. */
 let announcedProblems;
 function announceNewProblems() {
-  if (!live.lastUpdate) return;
-  const problems = new Map(findProblems(live).map(each => [each.key, `${each.service ?? each.node?.name ?? ''} ${each.summary}`]));
+  if (!live.readAt) return;
+  const problems = new Map(live.swarm.problems.map(each => [each.key, `${each.service ?? each.node?.name ?? ''} ${each.summary}`]));
   const newProblems = announcedProblems ? [...problems].filter(([key]) => !announcedProblems.has(key)).map(([, text]) => text) : [];
   if (newProblems.length) announcer.textContent = newProblems.length > 3 ? `${pluralize(newProblems.length, 'new problem')}` : newProblems.join('. ');
   announcedProblems = problems;
 }
 
 function navigate(url) {
+  closeDialogs();
+  signInError = '';
   const samePage = url.split('?')[0] === location.pathname;
   if (url !== location.pathname + location.search) history.pushState(null, '', url);
   draw();
@@ -145,8 +151,11 @@ function scheduleDraw() {
   });
 }
 
-addEventListener('popstate', draw);
-addEventListener('redraw', draw);
+addEventListener('popstate', () => {
+  closeDialogs();
+  draw();
+});
+addEventListener('redraw', scheduleDraw);
 addEventListener('click', event => {
   const link = event.target.closest?.('a[href]');
   if (!link || event.defaultPrevented || event.button || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) return;
@@ -155,7 +164,7 @@ addEventListener('click', event => {
   navigate(link.pathname + link.search);
 });
 addEventListener('keydown', event => {
-  if (event.key !== '/' || event.ctrlKey || event.metaKey || event.altKey || event.target.closest('input, textarea, dialog, .screen')) return;
+  if (event.key !== '/' || !live.me.user || event.ctrlKey || event.metaKey || event.altKey || event.target.closest('input, textarea, dialog, .screen')) return;
   event.preventDefault();
   openSearch(navigate);
 });
@@ -168,8 +177,22 @@ async function signIn() {
   if (!token) return;
   history.replaceState(null, '', location.pathname);
   const response = await post('/enter', token).catch(() => null);
-  if (response?.ok) localStorage.setItem('skep.place', response.headers.get('Skep-Place'));
+  if (response?.ok) {
+    localStorage.setItem('skep.place', response.headers.get('Skep-Place'));
+    signInError = '';
+  } else if (response?.status === 401) {
+    signInError = 'The sign-in URL was refused, because it has been used or has expired. Run “skep ui” again.';
+  } else {
+    signInError = `Cannot sign in: ${response ? await errorOf(response) : 'skepd does not respond'}`;
+  }
+  scheduleDraw();
 }
 
+// The skip link would otherwise put its target where the token belongs.
+document.querySelector('.skip').onclick = event => {
+  event.preventDefault();
+  main.focus();
+};
+addEventListener('hashchange', () => signIn().then(connect));
 draw();
-signIn().then(() => subscribe(scheduleDraw));
+signIn().then(connect);

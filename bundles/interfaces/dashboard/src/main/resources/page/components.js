@@ -2,6 +2,7 @@
 
 import { h } from './dom.js';
 import { capitalize, formatRelativeTime, formatTimestamp, pluralize, splitTimestamps, stripDigest } from './format.js';
+import { live } from './state.js';
 
 /** A relative time, with the exact time as its tooltip. */
 export const relativeTime = time =>
@@ -29,37 +30,36 @@ const ICON_PATHS = {
 export const statusIcon = kind =>
   h('svg', { class: `shape ${kind}`, viewBox: '0 0 16 16', 'aria-hidden': 'true' }, h('path', { d: ICON_PATHS[kind], 'fill-rule': 'evenodd' }));
 
-export const statusBadge = (kind, word) => h('span', { class: `state ${kind}` }, statusIcon(kind), word);
+/** The server determines each status. A status in old data is unknown. */
+export const currentStatus = status => (live.outdated ? { kind: 'idle', label: 'Unknown' } : status);
+
+export function statusBadge(status) {
+  const { kind, label } = currentStatus(status);
+  return h('span', { class: `state ${kind}` }, statusIcon(kind), h('span', null, withRelativeTimes(label)));
+}
+
+/** Shows the reasons and the remedy of a status or a problem. */
+export const statusDetails = ({ details, remedy }) => [
+  details.map(line => h('p', { class: 'reason' }, withRelativeTimes(line))),
+  remedy && h('p', { class: 'remedy' }, `${capitalize(remedy)}.`),
+];
+
+export const statusNotice = status => status.details.length > 0 && h('div', { key: 'notice', class: `notice ${status.kind}` }, statusDetails(status));
+
+/** Says that a list is empty, unless that is unknown. */
+export const emptyList = text => h('p', { class: 'none' }, live.outdated ? 'Unknown, because the data is old.' : text);
+
+/** Replaces the text for an empty list of tasks if the server has omitted the tasks. */
+export const noTasks = text => (live.swarm.omittedTasks ? `The swarm has too many tasks to show (${live.swarm.omittedTasks}). Use “service ps” or “node ps”.` : text);
 
 /** An image reference, truncated to fit. */
 export const imageLabel = reference => h('span', { class: 'code cut', title: reference }, stripDigest(reference));
 
-/** Returns a task's status as [kind, label]. */
-export function taskState(task) {
-  const word = capitalize(task.state);
-  if (task.state === 'running') {
-    const nodeDown = task.node && task.node.state !== 'ready';
-    return nodeDown ? ['bad', 'Unreachable'] : task.wanted ? ['good', word] : ['moving', 'Stopping'];
-  }
-  if (['failed', 'rejected', 'orphaned'].includes(task.state)) return ['bad', word];
-  if (['complete', 'shutdown'].includes(task.state)) return ['idle', word];
-  return task.stuck ? ['bad', `${word}, stuck`] : ['moving', word];
-}
-
-export const serviceState = service =>
-  ({ converged: ['good', service.total || service.job ? 'Healthy' : 'Scaled to 0'], moving: ['moving', 'Converging'], stuck: ['bad', 'Stuck'] })[service.phase];
-
-export function nodeState(node) {
-  if (node.state !== 'ready') return ['bad', capitalize(node.state)];
-  if (node.problem) return ['bad', 'Unhealthy'];
-  return node.availability === 'active' ? ['good', 'Ready'] : ['idle', node.availability === 'drain' ? 'Drained' : 'Paused'];
-}
-
-/** Shows progress as a bar and as "done/total". */
-export const progressBar = (done, total) =>
+/** Shows a service's tasks as a bar, and as the text of "service ls". */
+export const progressBar = ({ progress, count }) =>
   h('span', { class: 'progress' },
-    h('span', { class: 'bar', 'aria-hidden': 'true' }, h('span', { style: { width: `${total ? Math.min(100, (100 * done) / total) : 0}%` } })),
-    h('span', { class: 'ratio' }, `${done}/${total}`));
+    h('span', { class: 'bar', 'aria-hidden': 'true' }, h('span', { style: { width: `${progress}%` } })),
+    h('span', { class: 'ratio' }, count));
 
 export const serviceLink = service => h('a', { href: `/services/${encodeURIComponent(service.name)}` }, service.name);
 export const nodeLink = node => (node ? h('a', { href: `/nodes/${encodeURIComponent(node.reference ?? node.id)}` }, node.name) : h('span', { class: 'muted' }, 'unassigned'));
@@ -68,16 +68,16 @@ export const stackLink = name => h('a', { href: `/stacks/${encodeURIComponent(na
 export const networkLink = network => h('a', { href: `/networks/${encodeURIComponent(network.name)}` }, network.name);
 
 /** Returns the tasks that are running or should be running. */
-export const activeTasks = tasks => tasks.filter(task => task.wanted || task.state === 'running');
+export const activeTasks = tasks => tasks.filter(task => task.active);
 
 /** Shows tasks as blocks whose shade alternates between services. The grid is one tab stop; arrow keys move within it. */
 export function taskGrid(tasks, label) {
-  if (!tasks.length) return h('p', { class: 'muted' }, 'No tasks');
+  if (!tasks.length) return !live.outdated && !live.swarm.omittedTasks && h('p', { class: 'muted' }, 'No tasks');
   let odd = false;
   return h('div', { class: 'blocks', role: 'group', 'aria-label': label, onkeydown: moveFocus },
     tasks.map((task, i) => {
       if (i && tasks[i - 1].of !== task.of) odd = !odd;
-      const [kind, word] = taskState(task);
+      const { kind, label: word } = currentStatus(task.status);
       const text = `${task.name}: ${word.toLowerCase()}`;
       return h('a', {
         key: task.id,
@@ -123,14 +123,14 @@ export function highlightService(event) {
 
 /** A table. Each column is [heading, function from row to cell, CSS class]. */
 export function table(label, columns, rows, emptyText) {
-  if (!rows.length) return h('p', { class: 'none' }, emptyText);
+  if (!rows.length) return emptyList(emptyText);
   const shown = rows.slice(0, MAX_ROWS);
   return [
     h('div', { class: 'table' },
       h('table', { 'aria-label': label },
         h('thead', null, h('tr', null, columns.map(([heading, , kind]) => h('th', { class: kind, scope: 'col' }, heading)))),
         h('tbody', null, shown.map(row =>
-          h('tr', { key: row.id ?? row.name }, columns.map(([heading, cell, kind], i) => h(i ? 'td' : 'th', { class: kind, scope: i ? undefined : 'row', 'data-heading': heading.toLowerCase() }, cell(row)))))))),
+          h('tr', { key: row.id ?? row.name }, columns.map(([heading, cell, kind], i) => h(i ? 'td' : 'th', { class: kind, scope: i ? undefined : 'row', 'data-heading': heading || undefined }, cell(row)))))))),
     rows.length > shown.length && h('p', { class: 'muted' }, `${pluralize(rows.length - shown.length, 'more row')} not shown. Use the filter to narrow the list.`),
   ];
 }
@@ -144,15 +144,15 @@ const taskError = task => task.error || (task.exit ? `exit code ${task.exit}` : 
 export function taskTable(label, tasks, emptyText, { without = [], more = [] } = {}) {
   const columns = [
     ['Task', taskLink],
-    ['State', task => statusBadge(...taskState(task))],
-    ['Since', task => relativeTime(task.since), 'wide'],
+    ['State', task => statusBadge(task.status)],
+    ['Since', task => relativeTime(task.since)],
     ['Node', task => nodeLink(task.node)],
-    ['Image', task => imageLabel(task.image), 'wide'],
+    ['Image', task => imageLabel(task.image)],
     ['Error', task => withRelativeTimes(taskError(task)), 'rest'],
     ...more,
   ];
   const noErrors = !tasks.some(taskError);
-  return table(label, columns.filter(([heading]) => !without.includes(heading) && !(noErrors && heading === 'Error')), tasks, emptyText);
+  return table(label, columns.filter(([heading]) => !without.includes(heading) && !(noErrors && heading === 'Error')), tasks, noTasks(emptyText));
 }
 
 /** Shows [name, value] pairs side by side, and omits pairs without a value. */
@@ -181,5 +181,8 @@ export function matchesFilter(text, ...values) {
 }
 
 export const notFound = (type, name) =>
-  h('div', { class: 'empty-page' }, h('h1', null, `No such ${type}: “${name}”`), h('p', null, 'It may have been removed. ', h('a', { href: `/${type}s` }, `All ${type}s`)),
+  h('div', { class: 'empty-page' },
+    live.outdated || (type === 'task' && live.swarm.omittedTasks)
+      ? [h('h1', null, `The state of ${type} “${name}” is unknown`), h('p', null, live.outdated ? 'The data is old.' : noTasks())]
+      : [h('h1', null, `No such ${type}: “${name}”`), h('p', null, 'It may have been removed. ', h('a', { href: `/${type}s` }, `All ${type}s`))],
     ['service', 'task'].includes(type) && h('p', null, h('a', { href: `/${type}s/${encodeURIComponent(name)}/logs` }, 'Archived logs')));

@@ -1,6 +1,6 @@
 // An interactive terminal for a command that runs in a task.
 
-import { post } from './actions.js';
+import { errorOf, post } from './commands.js';
 import { h, render } from './dom.js';
 
 /** Returns a mount function that shows the terminal in an element until the element is removed. */
@@ -90,7 +90,7 @@ function startSession(task, command, container, setStatus) {
       flushInput();
     });
     const response = await post(`/console?${new URLSearchParams({ task, ...initialSize })}`, command, { signal: controller.signal });
-    if (!response.ok) throw new Error(await response.text());
+    if (!response.ok) throw new Error(await errorOf(response));
     consoleId = response.headers.get('Skep-Console');
     setStatus('');
     flushInput();

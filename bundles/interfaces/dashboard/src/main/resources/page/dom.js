@@ -92,7 +92,8 @@ function update(node, item) {
 
 function setProp(node, name, value) {
   if (name === 'key' || name === 'mount' || name === 'update') return;
-  if (name.startsWith('on')) node[name] = value ?? null;
+  // The result of a handler is dropped, because false would cancel the event.
+  if (name.startsWith('on')) node[name] = value ? event => void value(event) : null;
   else if (name === 'value' || name === 'checked' || name === 'disabled') node[name] = value ?? (name === 'value' ? '' : false);
   else if (name === 'style') Object.entries(value ?? {}).forEach(([property, styleValue]) => node.style.setProperty(property, styleValue));
   else if (value === undefined || value === null || value === false) node.removeAttribute(name);

@@ -1,11 +1,14 @@
 // Follows the logs of a service or a task.
 
 import { h, render } from './dom.js';
-import { live, sessionUrl } from './state.js';
+import { live } from './state.js';
+import { openStream } from './stream.js';
 import { formatTimestamp } from './format.js';
 
 const TIME_FORMAT = new Intl.DateTimeFormat(undefined, { timeStyle: 'medium', hour12: false });
 const MAX_LINES = 5_000;
+const NO_LOGS = 'Waiting for logs…';
+const LOST = 'Connection lost. Reconnecting…';
 
 /** Matches ANSI escape sequences, such as colors. */
 const ANSI_ESCAPES = /\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\)|[@-Z\\^_])/g;
@@ -13,7 +16,7 @@ const ANSI_ESCAPES = /\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\)|[
 /** The page with the archived logs of a service or task that no longer exists. */
 export const archivedLogs = (type, name) => [
   h('header', { class: 'title' }, h('h1', null, name)),
-  h('p', { key: 'removed', class: 'muted' }, `This ${type} does not exist. Its archived logs, if any, appear below.`),
+  h('p', { key: 'removed', class: 'muted' }, live.outdated || live.swarm.omittedTasks ? '' : `This ${type} does not exist. Its archived logs, if any, appear below.`),
   h('div', { key: `archived logs ${name}`, mount: logViewer(name) }),
 ];
 
@@ -63,33 +66,20 @@ export const logViewer = source => node => {
     return row;
   };
 
-  let stream;
-  const connect = () => {
-    stream = new EventSource(sessionUrl(`/logs?${new URLSearchParams({ of: source })}`));
-    stream.onopen = () => {
+  const close = openStream(`/logs?${new URLSearchParams({ of: source })}`, ({ lines: rows, warning, problem }, isFirst) => {
+    if (isFirst) {
       output.replaceChildren();
-      setStatus('No logs yet');
-    };
-    stream.addEventListener('lines', event => {
+      setStatus(NO_LOGS);
+    }
+    if (rows) {
       const wasAtBottom = isAtBottom();
-      output.append(...JSON.parse(event.data).map(line));
+      output.append(...rows.map(line));
       while (output.childElementCount > MAX_LINES) output.firstChild.remove();
       if (wasAtBottom) output.scrollTop = output.scrollHeight;
-      if (status) setStatus('');
-    });
-    stream.addEventListener('warning', event => setStatus(JSON.parse(event.data)));
-    stream.addEventListener('problem', event => {
-      stream.close();
-      setStatus(JSON.parse(event.data));
-    });
-    stream.onerror = () => setStatus('Connection lost. Reconnecting…');
-  };
-  // A browser allows six connections per server across all tabs, so a hidden tab must release its connection.
-  const onVisibilityChange = () => (document.hidden ? stream.close() : connect());
-  document.addEventListener('visibilitychange', onVisibilityChange);
-  connect();
-  return () => {
-    document.removeEventListener('visibilitychange', onVisibilityChange);
-    stream.close();
-  };
+    }
+    if (warning || problem) setStatus(warning || problem);
+    else if (status === LOST || (rows && status === NO_LOGS)) setStatus('');
+    if (problem) close();
+  }, () => setStatus(LOST));
+  return close;
 };

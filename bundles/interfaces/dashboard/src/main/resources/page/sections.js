@@ -3,9 +3,11 @@
 import { commandButton } from './actions.js';
 import { chart, deployList } from './chart.js';
 import { statusBadge, table, withRelativeTimes } from './components.js';
+import { quote } from './commands.js';
 import { h } from './dom.js';
 import { pluralize } from './format.js';
-import { live, sessionUrl } from './state.js';
+import { live } from './state.js';
+import { sessionUrl } from './stream.js';
 
 const POLL_INTERVAL = 2_000;
 const RANGES = ['15m', '1h', '6h', '24h'];
@@ -62,7 +64,7 @@ export const rangeLinks = () =>
 
 export function sectionBody({ title, path, columns, rows, omittedRows, charts, error }, listsMarkers = true) {
   if (error) return h('p', { class: 'error' }, error);
-  const allColumns = columns.map((heading, i) => [heading, row => row.cells[i] && cell(row.cells[i]), i > 1 && 'labelled']);
+  const allColumns = columns.map((heading, i) => [heading, row => row.cells[i] && cell(row.cells[i])]);
   if (rows.some(row => row.actions.some(actionButton))) {
     allColumns.push(['', row => h('div', { class: 'buttons' }, row.actions.map(actionButton)), 'last']);
   }
@@ -82,12 +84,12 @@ export const inlineRow = ({ columns, path }, { cells, actions }) =>
     cells.filter(({ state }) => state !== 'none').map(cell),
     actions.map(actionButton));
 
-const actionButton = ({ label, command }) => commandButton(label, { title: label, args: () => command, query: wanted });
+const actionButton = ({ label, command }) => commandButton(label, { title: label, line: () => quote(...command), query: wanted });
 
 function cell({ text, state, link, trend }) {
   const content = withRelativeTimes(text);
   if (link.length) return h('a', { href: `/${link.filter(Boolean).map(encodeURIComponent).join('/')}` }, content);
-  if (state !== 'none') return statusBadge(state, h('span', null, content));
+  if (state !== 'none') return statusBadge({ kind: state, label: text });
   return trend ? h('span', { class: 'trend' }, sparkline(trend), content) : content;
 }
 

@@ -1,82 +1,78 @@
-// The browser's copy of the cluster state. One event stream delivers the full state and then deltas.
+// The browser's copy of the cluster state. One stream delivers the full state and then deltas.
 
-/** Prefixes a path with the path of the session cookie. */
-export const sessionUrl = path => (localStorage.getItem('skep.place') ?? '') + path;
+import { openStream } from './stream.js';
 
-/** Longer than the server's heartbeat interval. */
-const IDLE_TIMEOUT = 25_000;
+/** The server reads the swarm at least every five seconds. */
+const MAX_AGE = 12_000;
 
-const emptyState = () => ({ me: {}, swarm: {}, nodes: {}, services: {}, tasks: {}, networks: {}, volumes: {}, events: {} });
+const emptyState = () => ({ me: {}, read: {}, swarm: {}, nodes: {}, services: {}, stacks: {}, tasks: {}, networks: {}, volumes: {}, events: {} });
 
 const compareNames = new Intl.Collator('en', { numeric: true }).compare;
 
 export const live = {
   ...buildIndex(emptyState()),
+  me: {},
   /** 'connecting', 'connected', 'lost' or 'signedOut'. */
   connection: 'connecting',
-  /** The time of the last message from the server. */
-  lastUpdate: 0,
+  /** When the server last read the objects, by the browser's clock; 0 if the objects are unknown. */
+  readAt: 0,
+  /** Why the objects may be old; empty if they are current. */
+  outdated: '',
 };
 
 let state = emptyState();
-let source;
-let openedAt = 0;
-let onChange = () => {};
+let clockOffset = 0;
+let closeStream;
 
-/** @param listener called after each change */
-export function subscribe(listener) {
-  onChange = listener;
-  connect();
-  // A hidden tab closes its stream, so that it causes no load.
-  document.addEventListener('visibilitychange', () => (document.hidden ? source?.close() : connect()));
-  setInterval(() => {
-    if (!document.hidden && live.connection === 'connected' && Date.now() - Math.max(live.lastUpdate, openedAt) > IDLE_TIMEOUT) onDisconnect();
-  }, 5_000);
+export const serverTime = () => Date.now() + clockOffset;
+
+const redraw = () => dispatchEvent(new Event('redraw'));
+
+/** Connects with the current session. Each change causes a "redraw" event. */
+export function connect() {
+  closeStream?.();
+  closeStream = openStream('/live', applyDelta, onFailure);
 }
 
-function connect() {
-  source?.close();
-  openedAt = Date.now();
-  source = new EventSource(sessionUrl('/live'));
-  source.addEventListener('state', event => {
-    state = emptyState();
-    applyDelta(event);
-  });
-  source.addEventListener('change', applyDelta);
-  source.addEventListener('beat', () => {
-    live.lastUpdate = Date.now();
-  });
-  source.onerror = onDisconnect;
+function onFailure(connection) {
+  if (connection === live.connection) return;
+  if (connection === 'signedOut') Object.assign(live, buildIndex(emptyState()), { me: {}, readAt: 0 });
+  live.connection = connection;
+  updateOutdated();
+  redraw();
 }
 
-async function onDisconnect() {
-  const failedSource = source;
-  const response = await fetch(sessionUrl('/me')).catch(() => null);
-  if (failedSource !== source) return;
-  live.connection = response?.status === 401 ? 'signedOut' : 'lost';
-  onChange();
-  // EventSource reconnects automatically unless the server rejected the request.
-  if (live.connection === 'lost' && failedSource.readyState !== EventSource.CONNECTING) setTimeout(() => failedSource === source && connect(), 3_000);
-}
-
-function applyDelta(event) {
-  const delta = JSON.parse(event.data);
-  for (const [section, values] of Object.entries(delta.set ?? {})) {
+function applyDelta({ set = {}, gone = {} }, isFirst) {
+  if (isFirst) state = emptyState();
+  for (const [section, values] of Object.entries(set)) {
     state[section] = { ...state[section], ...values };
   }
-  for (const [section, keys] of Object.entries(delta.gone ?? {})) {
+  for (const [section, keys] of Object.entries(gone)) {
     for (const key of keys) delete state[section][key];
   }
-  Object.assign(live, buildIndex(state), { connection: 'connected', lastUpdate: Date.now() });
-  onChange();
+  clockOffset = state.me.time - Date.now();
+  // A heartbeat has only these two sections.
+  const changed = isFirst || Object.keys({ ...set, ...gone }).some(section => section !== 'me' && section !== 'read');
+  const mustRedraw = changed || live.connection !== 'connected' || live.me.role !== state.me.role;
+  Object.assign(live, changed && buildIndex(state), { me: state.me, connection: 'connected', readAt: state.read.time ? state.read.time - clockOffset : 0 });
+  if (updateOutdated() || mustRedraw) redraw();
 }
 
+/** Returns whether the reason has changed. */
+function updateOutdated() {
+  const before = live.outdated;
+  if (live.connection === 'lost') live.outdated = 'Connection lost';
+  else if (live.swarm.outdated) live.outdated = live.swarm.status.label;
+  else live.outdated = live.readAt && Date.now() - live.readAt > MAX_AGE ? 'Waiting for current data' : '';
+  return live.outdated !== before;
+}
+setInterval(() => updateOutdated() && redraw(), 1_000);
+
 /** Converts the raw state to sorted lists, and links tasks, nodes, services and stacks. */
-function buildIndex({ me, swarm, nodes, services, tasks, networks, volumes, events }) {
+function buildIndex({ swarm, nodes, services, stacks, tasks, networks, volumes, events }) {
   const list = objects => Object.entries(objects).map(([id, object]) => ({ id, ...object }));
   const byName = (a, b) => compareNames(a.name, b.name) || (a.id < b.id ? -1 : 1);
   const all = {
-    me,
     swarm,
     nodes: list(nodes).sort(byName),
     services: list(services).sort(byName),
@@ -104,13 +100,9 @@ function buildIndex({ me, swarm, nodes, services, tasks, networks, volumes, even
     task.node?.tasks.push(task);
     task.service?.tasks.push(task);
   }
-  const stacks = new Map();
-  for (const member of [...all.services, ...all.networks]) {
-    if (!member.stack) continue;
-    const stack = stacks.get(member.stack) ?? { name: member.stack, services: [], networks: [] };
-    stacks.set(member.stack, stack);
-    (member.tasks ? stack.services : stack.networks).push(member);
-  }
-  all.stacks = [...stacks.values()].sort((a, b) => compareNames(a.name, b.name));
+  all.stacks = Object.values(stacks).map(stack => ({ ...stack, services: [], networks: [] })).sort(byName);
+  const stacksByName = new Map(all.stacks.map(stack => [stack.name, stack]));
+  for (const service of all.services) stacksByName.get(service.stack)?.services.push(service);
+  for (const network of all.networks) stacksByName.get(network.stack)?.networks.push(network);
   return all;
 }

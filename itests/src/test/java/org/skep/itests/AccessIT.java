@@ -127,11 +127,7 @@ class AccessIT {
             }
             if (dashboard) {
                 responses.put(
-                        "dashboard",
-                        DASHBOARDS
-                                .get(role)
-                                .post("/run", shell.replace(' ', '\0'))
-                                .body());
+                        "dashboard", DASHBOARDS.get(role).post("/run", shell).body());
                 reset();
             }
             boolean allowed = ROLES.indexOf(role) >= ROLES.indexOf(requiredRole);

@@ -495,7 +495,7 @@ class StackScopeIT {
         DashboardClient ci = DashboardClient.signIn(node, "ci", key);
 
         // The admin's snapshot, which is open at the same time, must not be shared.
-        try (Stream<String> all = admin.get("/live")) {
+        try (Stream<String> all = admin.socket("/live")) {
             assertThat(all.filter(line -> line.contains("vault_web")).iterator())
                     .hasNext();
             assertThat(readUntil(ci, "/live", "mine_web")).doesNotContain("vault");
@@ -509,16 +509,15 @@ class StackScopeIT {
                 List.of("overview", "plugins", "pages/jobs", "pages/routes", "service", "service&subject=vault_job")) {
             assertThat(readUntil(ci, "/panels?page=" + page, "sections")).doesNotContain("vault");
         }
-        assertThat(ci.post("/run", "service\0scale\0--detach\0mine_front=0").body())
+        assertThat(ci.post("/run", "service scale --detach mine_front=0").body())
                 .contains("\"status\":0");
-        assertThat(ci.post("/run", "service\0scale\0--detach\0vault_web=0").body())
-                .contains("no such service");
+        assertThat(ci.post("/run", "service scale --detach vault_web=0").body()).contains("no such service");
     }
 
     /** Returns the response up to the first line with the text. */
     private static String readUntil(DashboardClient dashboard, String path, String text) throws Exception {
         StringBuilder response = new StringBuilder();
-        try (Stream<String> lines = dashboard.get(path)) {
+        try (Stream<String> lines = path.startsWith("/panels") ? dashboard.get(path) : dashboard.socket(path)) {
             assertThat(lines.anyMatch(line -> response.append(line).indexOf(text) >= 0))
                     .as("%s in %s", text, response)
                     .isTrue();

@@ -1,5 +1,5 @@
 import { h } from '../dom.js';
-import { filterInput, matchesFilter, relativeTime } from '../components.js';
+import { emptyList, filterInput, matchesFilter, relativeTime } from '../components.js';
 import { capitalize } from '../format.js';
 
 /** Describes an event's changes, such as "state running → failed". */
@@ -27,6 +27,6 @@ export function eventList({ events }, _, query) {
             relativeTime(event.time),
             h('span', { class: 'muted' }, capitalize(event.type)),
             h('span', null, subject(event), ' ', describeChanges(event) || ACTION_LABELS[event.action] || event.action))))
-      : h('p', { class: 'none' }, events.length ? 'No events match the filter.' : 'No events since this manager started.'),
+      : emptyList(events.length ? 'No events match the filter.' : 'No events since this manager started.'),
   ];
 }

@@ -14,9 +14,9 @@ export function networkList({ networks, services }, _, query) {
     table('Networks', [
       ['Network', networkLink],
       ['Driver', network => network.driver],
-      ['Subnet', network => h('span', { class: 'code' }, network.subnets.join(', '))],
+      ['Subnet', network => network.subnets.length > 0 && h('span', { class: 'code' }, network.subnets.join(', '))],
       ['Services', network => attachedServices(services, network).length, 'number'],
-      ['Options', describeOptions, 'wide rest'],
+      ['Options', describeOptions, 'rest'],
     ], networks.filter(network => matchesFilter(filter, network.name, network.driver, network.subnets, describeOptions(network))),
     networks.length ? 'No networks match the filter.' : 'There are no networks.'),
   ];

@@ -1,10 +1,15 @@
-import { commandButton } from '../actions.js';
+import { checkbox, commandButton } from '../actions.js';
+import { quote } from '../commands.js';
 import { h } from '../dom.js';
-import { activeTasks, filterInput, matchesFilter, nodeLink, nodeState, notFound, propertyList, statusBadge, table, taskTable, withRelativeTimes } from '../components.js';
+import { activeTasks, filterInput, matchesFilter, nodeLink, notFound, propertyList, statusBadge, statusNotice, table, taskTable, withRelativeTimes } from '../components.js';
 import { capitalize, formatBytes } from '../format.js';
 import { sectionList, sectionsOf } from '../sections.js';
+import { live } from '../state.js';
 
-const roleLabel = node => (node.manager ? (node.manager === 'leader' ? 'Leader' : 'Manager') : 'Worker');
+const ROLE_LABELS = { '': 'Worker', leader: 'Leader', unreachable: 'Manager, unreachable' };
+
+/** The leader in old data may have failed. */
+export const roleLabel = ({ manager }) => (manager && live.outdated ? 'Manager' : (ROLE_LABELS[manager] ?? 'Manager'));
 
 export function nodeList({ nodes }, _, query) {
   const filter = query.get('q') ?? '';
@@ -12,14 +17,14 @@ export function nodeList({ nodes }, _, query) {
     h('header', { class: 'title' }, h('h1', null, 'Nodes'), filterInput('Filter by name, role, state or label', filter)),
     table('Nodes', [
       ['Node', nodeLink],
-      ['State', node => statusBadge(...nodeState(node))],
+      ['State', node => statusBadge(node.status)],
       ['Role', roleLabel],
-      ['Tasks', node => activeTasks(node.tasks).length, 'number'],
-      ['CPUs', node => node.cpus, 'number wide'],
-      ['Memory', node => formatBytes(node.memory), 'number wide'],
-      ['Address', node => h('span', { class: 'code' }, node.address), 'wide'],
-      ['Version', node => node.version, 'wide'],
-    ], nodes.filter(node => matchesFilter(filter, node.name, roleLabel(node), nodeState(node)[1], node.labels)), 'No nodes match the filter.'),
+      ['Running tasks', node => node.running, 'number'],
+      ['CPUs', node => node.cpus, 'number'],
+      ['Memory', node => formatBytes(node.memory), 'number'],
+      ['Address', node => h('span', { class: 'code' }, node.address)],
+      ['Version', node => node.version],
+    ], nodes.filter(node => matchesFilter(filter, node.name, roleLabel(node), node.status.label, node.labels)), 'No nodes match the filter.'),
   ];
 }
 
@@ -27,22 +32,19 @@ export function nodeDetail({ nodes }, [name]) {
   const it = nodes.find(node => node.name === name) ?? nodes.find(node => node.id === name);
   if (!it) return notFound('node', name);
   const nodeTasks = activeTasks(it.tasks);
-  const availabilityButton = (label, value, description) => it.availability !== value && commandButton(label, {
+  const button = (label, description, ...words) => commandButton(label, {
     title: `${label} ${it.name}?`, role: 'admin',
     fields: () => h('p', null, description),
-    args: () => ['node', 'update', '--availability', value, it.reference],
+    line: () => quote('node', ...words, it.reference),
   });
-  const roleButton = (label, description) => commandButton(label, {
-    title: `${label} ${it.name}?`, role: 'admin',
-    fields: () => h('p', null, description),
-    args: () => ['node', label.toLowerCase(), it.reference],
-  });
+  const availabilityButton = (label, value, description) => it.availability !== value && button(label, description, 'update', '--availability', value);
+  const roleButton = (label, description) => button(label, description, label.toLowerCase());
   return [
-    h('header', { class: 'title' }, h('h1', null, it.name), statusBadge(...nodeState(it)),
+    h('header', { class: 'title' }, h('h1', null, it.name), statusBadge(it.status),
       h('div', { class: 'buttons' },
         availabilityButton('Activate', 'active', 'The node accepts new tasks again. Tasks on other nodes are not moved back.'),
         availabilityButton('Pause', 'pause', 'Existing tasks keep running, but no new tasks are scheduled on the node.'),
-        availabilityButton('Drain', 'drain', 'Tasks on this node are stopped and rescheduled on other nodes.'),
+        (it.availability !== 'drain' || it.status.kind !== 'idle') && drainButton(it),
         it.desiredManager
           ? roleButton('Demote', 'The node becomes a worker, and its dashboard no longer shows the swarm. Its tasks keep running.')
           : roleButton('Promote', 'The node becomes a manager, and stores the state and the secrets of the swarm. Its tasks keep running.'))),
@@ -57,11 +59,21 @@ export function nodeDetail({ nodes }, [name]) {
       ['Labels', it.labels.join(', ')],
       ['ID', h('span', { class: 'code' }, it.id)],
     ]),
-    it.message && h('div', { class: 'notice bad' }, h('p', null, withRelativeTimes(it.message))),
-    it.problem && h('div', { class: 'notice bad' }, h('p', null, `The node cannot start tasks: ${it.problem}`)),
+    statusNotice(it.status),
     it.lacks.length > 0 && h('div', { class: 'notice' }, it.lacks.map(line => h('p', null, withRelativeTimes(line)))),
     sectionList(sectionsOf('node', it.id)),
     h('h2', { key: 'tasks' }, 'Tasks'),
     taskTable(`Tasks on ${it.name}`, nodeTasks, 'No tasks on this node.', { without: ['Node'] }),
   ];
 }
+
+const drainButton = ({ name, reference, availability }) =>
+  commandButton(availability === 'drain' ? 'Drain again' : 'Drain', {
+    title: `Drain ${name}?`, role: 'admin', submitLabel: 'Drain',
+    fields: ({ force }) => [
+      h('p', null, force ? 'All tasks stop at once, so the plan below does not apply. Tasks whose data cannot move wait for this node.' : 'The node gets no new tasks, and its tasks leave as the plan below shows.'),
+      checkbox('Stop the tasks at once (--force)', 'force'),
+    ],
+    preview: () => quote('node', 'drain', '--dry-run', reference),
+    line: ({ force }) => quote('node', 'drain', ...(force ? ['--force'] : []), reference),
+  });

@@ -1,55 +1,56 @@
 import { h } from '../dom.js';
-import { describeCapacity, describeProgress, describeQuorum, findProblems, listReasons } from '../health.js';
-import { activeTasks, nodeLink, nodeState, progressBar, relativeTime, serviceLink, statusBadge, statusIcon, taskGrid, withRelativeTimes } from '../components.js';
+import { activeTasks, currentStatus, emptyList, nodeLink, noTasks, relativeTime, serviceLink, statusBadge, statusDetails, statusIcon, taskGrid } from '../components.js';
 import { formatBytes, pluralize } from '../format.js';
 import { inlineRow, sectionList, sectionsOf } from '../sections.js';
+import { live } from '../state.js';
+import { roleLabel } from './nodes.js';
 import { serviceTable } from './services.js';
 
 const MAX_ITEMS = 8;
 
-/** The summary and the node cards share this count, so that their numbers add up. */
-const countRunning = tasks =>
-  pluralize(tasks.filter(task => task.state === 'running' && task.wanted && task.node?.state === 'ready').length, 'running task');
+const describeCapacity = ({ used, limit }) =>
+  `Manager capacity: ${formatBytes(used)} of ${formatBytes(limit)} used (${Math.floor((100 * used) / Math.max(limit, 1))}%)`;
 
-export function overview(live) {
-  const { swarm, nodes, services, tasks } = live;
-  const problems = findProblems(live);
-  const [hasQuorum, managerSummary] = describeQuorum(swarm);
-  const converging = services.filter(service => service.phase === 'moving');
+export function overview({ swarm, nodes, services, tasks, outdated }, _, query) {
+  const problems = query.has('all') ? swarm.problems : swarm.problems.slice(0, MAX_ITEMS);
+  const inProgress = [...nodes, ...services].filter(each => each.status.kind === 'moving');
   const unassigned = activeTasks(tasks).filter(task => !task.node);
   const allSections = sectionsOf('overview');
-  const sections = allSections?.map(section => withoutRowsOf(problems.slice(0, MAX_ITEMS), section));
-  const headline = hasQuorum ? findHeadline(problems, sections) : ['bad', swarm.quorumLost ? 'Quorum lost' : 'No leader'];
+  const sections = allSections?.map(section => withoutRowsOf(problems, section));
+  const headline = outdated ? { kind: 'bad', label: outdated } : findHeadline(swarm.status, allSections);
+  const running = nodes.reduce((sum, node) => sum + (Number(node.running) || 0), 0);
   return [
-    h('div', { class: `summary ${headline[0]}` },
-      statusIcon(headline[0]),
-      h('h1', null, headline[1]),
-      h('p', null, managerSummary),
-      h('p', { class: 'muted totals' },
-        `${countRunning(tasks)} of ${pluralize(services.length, 'service')} on ${pluralize(nodes.length, 'node')}`),
+    h('div', { class: `summary ${headline.kind}` },
+      statusIcon(headline.kind),
+      h('h1', null, headline.label),
+      !outdated && h('p', null, swarm.managerSummary),
+      !outdated && h('p', { class: 'muted totals' }, `${pluralize(running, 'running task')} of ${pluralize(services.length, 'service')} on ${pluralize(nodes.length, 'node')}`),
       swarm.capacity && h('p', { class: 'muted capacity' }, describeCapacity(swarm.capacity))),
     problems.length > 0 && h('section', { key: 'problems', 'aria-labelledby': 'problems' },
       h('h2', { id: 'problems' }, 'Problems'),
-      h('ul', { class: 'problems' }, problems.slice(0, MAX_ITEMS).map(problem => problemItem(problem, allSections))),
-      problems.length > MAX_ITEMS && h('p', { class: 'muted' }, `And ${problems.length - MAX_ITEMS} more: `, h('a', { href: '/services?q=stuck' }, 'show stuck services'))),
+      h('ul', { class: 'problems' }, problems.map(problem => problemItem(problem, allSections))),
+      swarm.problems.length > problems.length && h('p', { class: 'more' }, h('a', { href: '?all' }, pluralize(swarm.problems.length - problems.length, 'more problem')))),
     sectionList(sections),
-    converging.length > 0 && h('section', { key: 'moving', 'aria-labelledby': 'moving' },
+    inProgress.length > 0 && h('section', { key: 'moving', 'aria-labelledby': 'moving' },
       h('h2', { id: 'moving' }, 'In progress'),
-      h('ul', { class: 'problems' }, converging.slice(0, MAX_ITEMS).map(service =>
-        h('li', { key: service.id }, statusIcon('moving'),
-          h('div', null, h('p', null, h('strong', null, serviceLink(service)), ` ${describeProgress(service)}`, progressBar(service.done, service.total)),
-            listReasons(service).slice(0, 1).map(reason => h('p', { class: 'reason' }, withRelativeTimes(reason)))))))),
+      h('ul', { class: 'problems' }, inProgress.slice(0, MAX_ITEMS).map(each =>
+        h('li', { key: each.id }, statusIcon('moving'),
+          h('div', null,
+            h('p', null, each.availability ? ['Node ', h('strong', null, nodeLink(each))] : h('strong', null, serviceLink(each)), `: ${each.status.label.toLowerCase()}`),
+            statusDetails(each.status))))),
+      inProgress.length > MAX_ITEMS && h('p', { class: 'muted more' }, `And ${inProgress.length - MAX_ITEMS} more.`)),
     services.length > 0 && h('section', { key: 'services', 'aria-labelledby': 'services' },
       h('h2', { id: 'services' }, 'Services'),
       serviceTable([...services].sort((a, b) => !a.ports.length - !b.ports.length).slice(0, MAX_ITEMS), '', 'Updated'),
       services.length > MAX_ITEMS && h('p', { class: 'muted more' }, h('a', { href: '/services' }, pluralize(services.length - MAX_ITEMS, 'more service')))),
     h('section', { key: 'nodes', 'aria-labelledby': 'nodes' },
       h('h2', { id: 'nodes' }, 'Nodes'),
-      services.length === 0 && h('p', { class: 'none' }, 'There are no services yet. Create a service: ', h('code', null, 'skep service create --name web --publish 80:80 IMAGE')),
+      services.length === 0 && emptyList(['There are no services yet. ', h('a', { href: '/stacks' }, 'Deploy a stack'), ', or run ', h('code', null, 'skep service create --name web --publish 80:80 IMAGE')]),
+      swarm.omittedTasks > 0 && h('p', { class: 'muted' }, noTasks()),
       h('div', { class: 'nodes' },
         nodes.map(node => nodeCard(node)),
         unassigned.length > 0 && h('article', { key: 'none', class: 'node' },
-          h('header', null, h('h3', null, 'Unassigned'), statusBadge(unassigned.some(task => task.stuck) ? 'bad' : 'moving', pluralize(unassigned.length, 'task'))),
+          h('header', null, h('h3', null, 'Unassigned'), h('span', { class: 'role' }, pluralize(unassigned.length, 'task'))),
           taskGrid(unassigned, 'Unassigned tasks')))),
     h('p', { key: 'legend', class: 'legend muted' }, 'Each block is a task: ',
       [['good', 'running'], ['moving', 'starting or stopping'], ['bad', 'failed or stuck'], ['idle', 'completed']].map(([kind, word]) => h('span', null, h('i', { class: `block ${kind}` }), word)),
@@ -57,13 +58,13 @@ export function overview(live) {
   ];
 }
 
-/** The swarm counts as healthy only after every section has reported that it has no problem. */
-function findHeadline(problems, sections) {
-  const sentences = (sections ?? []).map(section => section.problem).filter(Boolean);
-  if (problems.length) sentences.push(`The swarm has ${pluralize(problems.length, 'problem')}`);
-  if (sentences.length) return ['bad', sentences.join('. ')];
-  if (!sections) return ['idle', 'Checking the swarm…'];
-  return sections.some(section => section.error) ? ['idle', 'The status is incomplete'] : ['good', 'The swarm is healthy'];
+/** As in "overview", the problems of sections count only if the swarm has no others, because alerts mostly repeat those. */
+function findHeadline(status, sections) {
+  if (status.kind !== 'good') return status;
+  if (!sections) return { kind: 'idle', label: 'Checking the swarm…' };
+  const sentences = sections.map(section => section.problem).filter(Boolean);
+  if (sentences.length) return { kind: 'bad', label: sentences.join('. ') };
+  return sections.some(section => section.error) ? { kind: 'idle', label: 'The status is incomplete' } : status;
 }
 
 /** Returns the rows, such as alerts, in which a section reports a failure of the problem's node or service. */
@@ -75,28 +76,26 @@ function rowsOf({ node, service }, section) {
 /** Each failure appears once: the problem shows these rows. */
 function withoutRowsOf(problems, section) {
   const moved = problems.flatMap(problem => rowsOf(problem, section));
-  const rows = section.rows.filter(row => !moved.includes(row));
-  return { ...section, rows, problem: moved.length && !rows.length && !section.omittedRows ? '' : section.problem };
+  return { ...section, rows: section.rows.filter(row => !moved.includes(row)) };
 }
 
 function problemItem(problem, sections = []) {
-  const { key, node, service, summary, details, since } = problem;
+  const { key, node, service, summary, since } = problem;
   return h('li', { key }, statusIcon('bad'),
     h('div', null,
       h('p', null, node && ['Node ', h('strong', null, nodeLink(node)), ' '], service && [h('strong', null, serviceLink({ name: service })), ' '], summary, since > 0 && [' (detected ', relativeTime(since), ')']),
-      details.slice(0, 3).map(line => h('p', { class: 'reason' }, withRelativeTimes(line))),
-      details.length > 3 && h('p', { class: 'reason' }, `and ${pluralize(details.length - 3, 'more reason')}`),
+      statusDetails(problem),
       sections.map(section => rowsOf(problem, section).map(row => inlineRow(section, row)))));
 }
 
 function nodeCard(node) {
-  const nodeTasks = activeTasks(node.tasks);
-  const [kind, word] = nodeState(node);
+  const { kind } = currentStatus(node.status);
+  const running = live.outdated || node.running === 'unknown' ? 'Tasks unknown' : pluralize(Number(node.running), 'running task');
   return h('article', { key: node.id, class: `node ${kind}` },
     h('header', null,
       h('h3', null, nodeLink(node)),
-      node.manager && h('span', { class: 'role' }, node.manager === 'leader' ? 'Leader' : 'Manager'),
-      kind !== 'good' && statusBadge(kind, word)),
-    taskGrid(nodeTasks, `Tasks on ${node.name}`),
-    h('footer', null, `${countRunning(nodeTasks)} · ${pluralize(node.cpus, 'CPU')} · ${formatBytes(node.memory)}`));
+      node.manager && h('span', { class: 'role' }, roleLabel(node)),
+      kind !== 'good' && statusBadge(node.status)),
+    taskGrid(activeTasks(node.tasks), `Tasks on ${node.name}`),
+    h('footer', null, `${running} · ${pluralize(node.cpus, 'CPU')} · ${formatBytes(node.memory)}`));
 }

@@ -1,11 +1,12 @@
-import { commandButton, commandOutput, formField, hasRole } from '../actions.js';
+import { commandButton, flagsField, formField } from '../actions.js';
+import { commandOutput, hasRole, quote } from '../commands.js';
+import { dataTable } from '../data.js';
 import { h } from '../dom.js';
-import { describeProgress, listReasons } from '../health.js';
 import { archivedLogs, logViewer } from '../logs.js';
-import { activeTasks, networkLink, notFound, progressBar, propertyList, relativeTime, serviceState, stackLink, statusBadge, taskTable, withRelativeTimes } from '../components.js';
+import { activeTasks, networkLink, notFound, progressBar, propertyList, relativeTime, stackLink, statusBadge, statusDetails, statusNotice, taskTable, withRelativeTimes } from '../components.js';
 import { capitalize, pluralize, stripDigest } from '../format.js';
 import { portLinks } from '../ports.js';
-import { revisionList, rollbackButton } from '../revisions.js';
+import { revisionList, rollbackButton, rollbackCommands } from '../revisions.js';
 import { sectionList, sectionsOf } from '../sections.js';
 
 const TABS = { '': 'Overview', logs: 'Logs', history: 'History', settings: 'Inspect' };
@@ -17,9 +18,9 @@ export function serviceDetail({ services, networks }, [name, tab = '']) {
   // All tasks can run while a plug-in reports a problem, such as a failing route.
   const problem = sectionsOf('service', it.name)?.find(section => section.problem)?.problem;
   return [
-    h('header', { class: 'title' }, h('h1', null, it.name), statusBadge(...(problem ? ['bad', problem] : serviceState(it))), h('div', { class: 'buttons' }, actionButtons(it))),
+    h('header', { class: 'title' }, h('h1', null, it.name), statusBadge(problem && it.status.kind !== 'bad' ? { kind: 'bad', label: problem } : it.status), h('div', { class: 'buttons' }, actionButtons(it))),
     propertyList([
-      ['Tasks', it.canaries && it.tasks.length ? countRevisions(it) : progressBar(it.available, it.total)],
+      ['Tasks', progressBar(it)],
       ['Image', h('span', { class: 'code' }, stripDigest(it.image))],
       ['Revision', h('a', { href: `${basePath}/history` }, String(it.revision))],
       ['Mode', it.mode === 'replicated' ? '' : it.mode],
@@ -28,64 +29,56 @@ export function serviceDetail({ services, networks }, [name, tab = '']) {
       ['Stack', it.stack && stackLink(it.stack)],
       ['Updated', relativeTime(it.updated)],
     ]),
-    it.canaries && canaryNotice(it, problem),
-    !it.canaries && it.phase !== 'converged' && h('div', { key: 'notice', class: `notice ${it.phase === 'stuck' ? 'bad' : 'moving'}` },
-      h('p', null, h('strong', null, capitalize(describeProgress(it)))),
-      it.phase === 'stuck' && it.update && h('p', { class: 'reason' }, withRelativeTimes(capitalize(it.update))),
-      listReasons(it).slice(0, 6).map(line => h('p', { class: 'reason' }, withRelativeTimes(line)))),
+    it.canaries ? canaryNotice(it, problem) : statusNotice(it.status),
     h('nav', { key: 'tabs', class: 'tabs', 'aria-label': `Views of ${it.name}` }, Object.entries(TABS).map(([path, label]) =>
       h('a', { href: path ? `${basePath}/${path}` : basePath, 'aria-current': path === tab ? 'page' : undefined }, label))),
     { '': tasksTab, logs: view => h('div', { key: `logs ${view.id}`, mount: logViewer(view.name) }), history: historyTab, settings: inspectTab }[tab]?.(it) ?? notFound('page', tab),
   ];
 }
 
-function countRevisions({ tasks, replicas }) {
-  const running = tasks.filter(task => task.wanted && task.state === 'running');
-  const canaries = running.filter(task => task.canary).length;
-  return `${running.length}/${replicas} (${canaries} ${canaries === 1 ? 'canary' : 'canaries'})`;
-}
+/** The preview of an action without a dry run, which binds the action to the revision that the user has seen. */
+const currentRevision = it => () => quote('service', 'inspect', '--format', 'Current revision: {{.Revision}}, image {{index (split .Spec.TaskTemplate.ContainerSpec.Image "@") 0}}', it.id);
 
 const canaryNotice = (it, problem) =>
-  h('div', { key: 'canaries', class: `notice ${problem || it.phase === 'stuck' ? 'bad' : 'moving'}` },
-    h('p', null, h('strong', null, withRelativeTimes(capitalize(it.update)))),
-    it.phase === 'stuck' && listReasons(it).slice(0, 6).map(line => h('p', { class: 'reason' }, withRelativeTimes(line))),
+  h('div', { key: 'canaries', class: `notice ${problem ? 'bad' : it.status.kind}` },
+    it.update && h('p', null, withRelativeTimes(capitalize(it.update))),
+    statusDetails(it.status),
     h('div', { class: 'buttons' },
       it.promotable && commandButton('Promote', {
         title: `Replace all old tasks of ${it.name}?`,
-        args: () => ['service', 'promote', '--detach', it.name],
+        preview: currentRevision(it),
+        line: () => quote('service', 'promote', '--detach', it.name),
       }),
-      commandButton('Abort', {
-        title: `Stop the canaries of ${it.name}, and keep the old tasks?`,
-        args: () => ['service', 'rollback', '--detach', it.name],
-      })));
+      commandButton('Abort', { title: `Stop the canaries of ${it.name}, and keep the old tasks?`, ...rollbackCommands('service', it.name) })));
 
 function actionButtons(it) {
+  const image = stripDigest(it.image);
   return [
     it.mode === 'replicated' && commandButton('Scale', {
       title: `Scale ${it.name}`,
       fields: () => formField('Replicas', 'replicas', { type: 'number', min: 0, max: 100000, value: it.replicas, required: true }),
-      args: ({ replicas = it.replicas }) => ['service', 'scale', '--detach', `${it.name}=${replicas}`],
+      preview: currentRevision(it),
+      line: ({ replicas = it.replicas }) => quote('service', 'scale', '--detach', `${it.name}=${replicas}`),
     }),
     commandButton('Update', {
       title: `Update ${it.name}`,
       fields: () => [
-        formField('Image', 'image', { value: stripDigest(it.image) }),
+        formField('Image', 'image', { value: image }),
         formField('Set an environment variable', 'env', { placeholder: 'NAME=value' }),
-        formField('Additional flags', 'flags', { placeholder: '--limit-memory 512M --update-delay 10s' }, 'Flags of “service update”, separated by spaces'),
+        flagsField('service update', '--limit-memory 512M --env-add "GREETING=hello world"'),
       ],
-      args: ({ image: newImage = '', env = '', flags = '' }) => [
-        'service', 'update', '--detach',
-        ...(newImage && newImage !== stripDigest(it.image) ? ['--image', newImage] : []),
-        ...(env ? ['--env-add', env] : []),
-        ...flags.split(/\s+/).filter(Boolean),
-        it.name,
-      ],
+      preview: currentRevision(it),
+      line: ({ image: newImage = '', env = '', flags = '' }) => {
+        const imageFlag = newImage.trim() && newImage.trim() !== image ? ['--image', newImage.trim()] : [];
+        return `${quote('service', 'update', '--detach', it.name, ...imageFlag, ...(env ? ['--env-add', env] : []))} ${flags}`.trim();
+      },
     }),
     it.revision > 1 && !it.canaries && rollbackButton('service', it.name),
     commandButton('Restart', {
       title: `Restart all tasks of ${it.name}?`,
       fields: () => h('p', null, 'The tasks are replaced in a rolling update that follows the update settings of the service.'),
-      args: () => ['service', 'update', '--detach', '--force', it.name],
+      preview: currentRevision(it),
+      line: () => quote('service', 'update', '--detach', '--force', it.name),
     }),
   ];
 }
@@ -102,10 +95,11 @@ function tasksTab(it) {
     h('h2', { key: 'tasks' }, 'Tasks'),
     taskTable(`Tasks of ${it.name}`, shown, 'No running tasks.', { without, more: hasRole('operator') ? [consoleColumn] : [] }),
     finished > 0 && h('p', { class: 'more' }, h('a', { href: showAll ? '?' : '?all' }, showAll ? 'Hide finished tasks' : `Show ${pluralize(finished, 'finished task')}`)),
+    dataTable([it], it.id),
   ];
 }
 
 const historyTab = it => revisionList('service', it.name, `${it.id} ${it.revision}`);
 
 const inspectTab = it =>
-  commandOutput(`settings ${it.id} ${it.revision}`, ['service', 'inspect', '--pretty', it.name], out => h('pre', { class: 'code-block' }, out));
+  commandOutput(`settings ${it.id} ${it.revision}`, ['service', 'inspect', '--pretty', it.name], out => h('pre', { class: 'code-block' }, out.join('\n')));

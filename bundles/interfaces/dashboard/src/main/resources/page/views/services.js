@@ -1,15 +1,15 @@
 import { h } from '../dom.js';
-import { filterInput, imageLabel, matchesFilter, progressBar, relativeTime, serviceLink, serviceState, stackLink, statusBadge, table } from '../components.js';
+import { filterInput, imageLabel, matchesFilter, progressBar, relativeTime, serviceLink, stackLink, statusBadge, table } from '../components.js';
 import { portLinks } from '../ports.js';
 
 const columns = [
   ['Service', serviceLink],
-  ['State', service => statusBadge(...serviceState(service))],
-  ['Tasks', service => progressBar(service.available, service.total)],
-  ['Image', service => imageLabel(service.image), 'wide'],
-  ['Addresses', portLinks, 'wide'],
-  ['Stack', service => service.stack && stackLink(service.stack), 'wide'],
-  ['Updated', service => relativeTime(service.updated), 'wide'],
+  ['State', service => statusBadge(service.status)],
+  ['Tasks', progressBar],
+  ['Image', service => imageLabel(service.image)],
+  ['Addresses', service => service.ports.length > 0 && portLinks(service)],
+  ['Stack', service => service.stack && stackLink(service.stack)],
+  ['Updated', service => relativeTime(service.updated)],
 ];
 
 /** @param omittedColumn the heading of a column that would have the same value in every row */
@@ -17,7 +17,7 @@ export const serviceTable = (services, emptyText, omittedColumn) => table('Servi
 
 export function serviceList({ services }, _, query) {
   const filter = query.get('q') ?? '';
-  const matching = services.filter(service => matchesFilter(filter, service.name, service.image, service.stack, serviceState(service)[1], service.mode));
+  const matching = services.filter(service => matchesFilter(filter, service.name, service.image, service.stack, service.status.label, service.mode));
   return [
     h('header', { class: 'title' }, h('h1', null, 'Services'), filterInput('Filter by name, image, stack or state', filter)),
     serviceTable(matching, services.length ? 'No services match the filter.' : ['There are no services yet. Create one with ', h('code', null, 'skep service create IMAGE'), '.']),

@@ -1,14 +1,14 @@
-import { hasRole } from '../actions.js';
+import { hasRole } from '../commands.js';
 import { h } from '../dom.js';
 import { taskConsole } from '../console.js';
 import { archivedLogs, logViewer } from '../logs.js';
-import { activeTasks, filterInput, matchesFilter, nodeLink, notFound, propertyList, relativeTime, serviceLink, statusBadge, taskState, taskTable, withRelativeTimes } from '../components.js';
+import { activeTasks, filterInput, matchesFilter, nodeLink, notFound, propertyList, relativeTime, serviceLink, statusBadge, statusNotice, taskTable } from '../components.js';
 import { formatPort, stripDigest } from '../format.js';
 
 export function taskList({ tasks }, _, query) {
   const filter = query.get('q') ?? '';
   const showAll = query.has('all');
-  const matching = (showAll ? tasks : activeTasks(tasks)).filter(task => matchesFilter(filter, task.name, taskState(task)[1], task.node?.name ?? '', task.image, task.id));
+  const matching = (showAll ? tasks : activeTasks(tasks)).filter(task => matchesFilter(filter, task.name, task.status.label, task.node?.name ?? '', task.image, task.id));
   const toggledQuery = new URLSearchParams(query);
   if (showAll) toggledQuery.delete('all');
   else toggledQuery.set('all', '');
@@ -25,7 +25,7 @@ export function taskDetail({ tasks }, [id, requestedTab]) {
   if (!it) return requestedTab === 'logs' ? archivedLogs('task', id) : notFound('task', id);
   const running = it.state === 'running';
   return [
-    h('header', { class: 'title' }, h('h1', null, it.name), statusBadge(...taskState(it))),
+    h('header', { class: 'title' }, h('h1', null, it.name), statusBadge(it.status)),
     propertyList([
       ['Service', it.service ? serviceLink(it.service) : it.of],
       ['Node', nodeLink(it.node)],
@@ -36,7 +36,7 @@ export function taskDetail({ tasks }, [id, requestedTab]) {
       ['Exit code', it.exit || ''],
       ['ID', h('span', { class: 'code' }, it.id)],
     ]),
-    (it.error || it.why.length > 0) && h('div', { key: 'notice', class: `notice ${taskState(it)[0]}` }, (it.why.length ? it.why : [it.error]).map(line => h('p', null, withRelativeTimes(line)))),
+    statusNotice(it.status.details.length || !it.error ? it.status : { ...it.status, details: [it.error] }),
     h('nav', { key: 'tabs', class: 'tabs', 'aria-label': `Views of ${it.name}` },
       h('a', { href: `/tasks/${it.id}`, 'aria-current': tab === 'logs' ? 'page' : undefined }, 'Logs'),
       running && hasRole('operator') && h('a', { href: `/tasks/${it.id}/console`, 'aria-current': tab === 'console' ? 'page' : undefined }, 'Console')),

@@ -23,6 +23,6 @@ export const volumeTable = (volumes, emptyText) =>
     ['Nodes', volume => volume.nodes.join(', ')],
     ['Size', volume => (volume.size < 0 ? '' : formatBytes(volume.size)), 'number'],
     ['Last backup', lastBackup],
-    ['Relocate', volume => volume.relocate, 'wide'],
+    ['Relocate', volume => volume.relocate],
     ['Status', volume => volume.status, 'rest'],
   ], volumes, emptyText);

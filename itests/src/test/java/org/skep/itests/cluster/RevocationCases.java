@@ -85,7 +85,7 @@ abstract class RevocationCases {
 
     @Test
     void lowerRoleAppliesToTheSessionAndEndsRunningCommands() throws IOException {
-        Path scale = Files.writeString(key.resolveSibling("scale"), "service\0scale\0none=1");
+        Path scale = Files.writeString(key.resolveSibling("scale"), "service scale none=1");
 
         swarm.skep("user update ann --role viewer");
 

@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.skep.api.SkepException;
-import org.skep.api.util.Threads;
 import org.skep.http.Exchange;
 import org.skep.shell.visit.Lines;
 import org.skep.shell.visit.Visitor;
@@ -28,11 +27,11 @@ final class ConsoleSessions {
     /** The response header that carries the console's ID. */
     private static final String CONSOLE_ID_HEADER = "Skep-Console";
 
-    private static final long POLL_MILLIS = 500;
+    private static final long CLOSE_TIMEOUT_MILLIS = 1_000;
 
     /**
      * A browser allows six connections per server across all tabs. Each console holds a connection, and two must stay
-     * free for input and state updates.
+     * free for input and commands.
      */
     private static final int MAX_CONSOLES_PER_BROWSER = 4;
 
@@ -50,7 +49,7 @@ final class ConsoleSessions {
     void open(Exchange exchange, DashboardUser user, String sessionId, String command, BooleanSupplier allowed)
             throws IOException {
         List<String> arguments = new ArrayList<>(List.of("task", "exec", "-it", queryParameter(exchange, "task")));
-        arguments.addAll(List.of(command.strip().split("\\s+")));
+        arguments.addAll(Lines.split(command));
         WebTerminal terminal = new WebTerminal(dimension(exchange, "columns"), dimension(exchange, "rows"));
         String consoleId = UUID.randomUUID().toString();
         Map<String, String> headers = new HashMap<>(DashboardHandler.SECURITY_HEADERS);
@@ -67,16 +66,11 @@ final class ConsoleSessions {
                     out,
                     new CrLfOutputStream(out),
                     Optional.of(terminal));
-            Thread worker = Threads.start("skep-dashboard-console-" + user.name(), () -> run(arguments, caller));
-            try {
-                while (worker.isAlive() && !exchange.abandoned() && allowed.getAsBoolean()) {
-                    worker.join(POLL_MILLIS);
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            } finally {
-                worker.interrupt();
-            }
+            CommandThread.run(
+                    "skep-dashboard-console-" + user.name(),
+                    exchange,
+                    allowed,
+                    () -> commandRunner.run(arguments, caller));
         } finally {
             unregister(consoleId);
         }
@@ -84,7 +78,7 @@ final class ConsoleSessions {
 
     /** Waits briefly if the limit is reached, because a console that was just closed may still be registered. */
     private synchronized void register(String consoleId, OpenConsole console) {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(2 * POLL_MILLIS);
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_TIMEOUT_MILLIS);
         while (open.values().stream()
                         .filter(other -> other.sessionId().equals(console.sessionId()))
                         .count()
@@ -114,14 +108,6 @@ final class ConsoleSessions {
     private synchronized void unregister(String consoleId) {
         open.remove(consoleId);
         notifyAll();
-    }
-
-    private void run(List<String> arguments, Visitor caller) {
-        try {
-            commandRunner.run(arguments, caller);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     void sendInput(String consoleId, DashboardUser user, String keys) {

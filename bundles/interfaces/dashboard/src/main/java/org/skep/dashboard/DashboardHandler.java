@@ -2,7 +2,6 @@ package org.skep.dashboard;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -47,9 +46,6 @@ public final class DashboardHandler {
             "Referrer-Policy", "no-referrer",
             "Cross-Origin-Resource-Policy", "same-origin");
 
-    /** The browser treats the connection as lost if it receives no event for much longer than this interval. */
-    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(10);
-
     static final String COOKIE = "skep-session";
 
     private static final int MAX_BODY_SIZE = 64 * 1024;
@@ -84,7 +80,7 @@ public final class DashboardHandler {
         this.control = control;
         this.budget = budget;
         this.panels = panels;
-        commands = new DashboardCommandHandler(commandRunner, panels);
+        commands = new DashboardCommandHandler(commandRunner, panels, budget);
         consoles = new ConsoleSessions(commandRunner);
     }
 
@@ -137,7 +133,8 @@ public final class DashboardHandler {
                 new LogStreamHandler(readAs(viewer, control::logs))
                         .send(exchange, () -> hasPermission(exchange, Permission.READ) && hasScope(viewer, scope));
             case "panels" -> respondJson(exchange, sections(exchange, viewer, scope));
-            case "run" -> commands.run(exchange, viewer, location(exchange), readBody(exchange));
+            case "run" ->
+                commands.run(exchange, viewer, location(exchange), () -> hasPermission(exchange, Permission.READ));
             case "console" -> handleConsole(exchange, path, viewer, scope);
             default -> respondEmpty(exchange, 204);
         }
@@ -199,7 +196,7 @@ public final class DashboardHandler {
         return new PluginPanels.Location(parameter(exchange, "page", "plugins"), parameter(exchange, "subject", ""));
     }
 
-    private static String parameter(Exchange exchange, String name, String defaultValue) {
+    static String parameter(Exchange exchange, String name, String defaultValue) {
         return exchange.query().getOrDefault(name, List.of(defaultValue)).get(0);
     }
 
@@ -207,7 +204,7 @@ public final class DashboardHandler {
         exchange.answer(status, SECURITY_HEADERS, new byte[0]);
     }
 
-    static void respondJson(Exchange exchange, Object value) throws IOException {
+    private static void respondJson(Exchange exchange, Object value) throws IOException {
         Map<String, String> headers = new HashMap<>(SECURITY_HEADERS);
         headers.put("Content-Type", "application/json");
         headers.put("Cache-Control", "no-store");
@@ -284,18 +281,17 @@ public final class DashboardHandler {
     /** Streams the full state and then deltas, until the browser disconnects or the session ends. */
     private void streamState(Exchange exchange, DashboardUser viewer, StackScope scope) throws IOException {
         try (StateBroadcaster.Subscription subscription = broadcaster.subscribe(viewer.name(), scope);
-                OutputStream out = exchange.stream(200, SseWriter.HEADERS)) {
-            SseWriter events = new SseWriter(out);
+                EventSocket socket = new EventSocket(exchange)) {
             ClusterSnapshot sent = ClusterSnapshot.EMPTY;
             ClusterSnapshot latest = ClusterSnapshot.EMPTY;
             // Each lookup renews the session, so a user with an open dashboard stays signed in.
-            while (!exchange.abandoned() && findUser(exchange).isPresent() && hasScope(viewer, scope)) {
-                latest = subscription.awaitNext(latest, HEARTBEAT_INTERVAL);
+            while (socket.isOpen() && findUser(exchange).isPresent() && hasScope(viewer, scope)) {
+                latest = subscription.awaitNext(latest, EventSocket.HEARTBEAT_INTERVAL);
                 String role = viewer.role().get().name().toLowerCase(Locale.ROOT);
-                ClusterSnapshot current = latest == ClusterSnapshot.EMPTY
-                        ? sent
-                        : latest.with("me", Map.of("user", viewer.name(), "role", role));
-                sendDelta(events, sent, current);
+                // The browser's clock may differ, so the page computes ages and deadlines from this time.
+                ClusterSnapshot current = latest.with(
+                        "me", Map.of("user", viewer.name(), "role", role, "time", System.currentTimeMillis()));
+                sendDelta(socket, sent, current);
                 sent = current;
             }
         } catch (InterruptedException e) {
@@ -304,14 +300,14 @@ public final class DashboardHandler {
     }
 
     /** Reserves memory while sending, because a browser that does not read keeps an old snapshot in memory. */
-    private void sendDelta(SseWriter events, ClusterSnapshot sent, ClusterSnapshot current) throws IOException {
-        boolean first = sent == ClusterSnapshot.EMPTY;
+    private void sendDelta(EventSocket socket, ClusterSnapshot sent, ClusterSnapshot current) throws IOException {
         Map<String, Object> delta = current.deltaSince(sent);
         // Browsers share the tasks of a snapshot, but each new browser needs its own JSON of all tasks.
         Map<String, Object> tasks = current.section("tasks");
-        budget.<Void, IOException>reserve(first ? delta : tasks, TASK_BYTES * tasks.size(), () -> {
-            events.send(delta.isEmpty() ? "beat" : first ? "state" : "change", delta);
-            return null;
-        });
+        budget.<Void, IOException>reserve(
+                sent.section("tasks").isEmpty() ? delta : tasks, TASK_BYTES * tasks.size(), () -> {
+                    socket.send(delta);
+                    return null;
+                });
     }
 }

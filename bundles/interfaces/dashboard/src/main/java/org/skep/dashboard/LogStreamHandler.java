@@ -1,10 +1,10 @@
 package org.skep.dashboard;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +17,7 @@ import org.skep.protocol.LogMessage;
 import org.skep.protocol.LogStream;
 import org.skep.protocol.Times;
 
-/** Streams log lines as server-sent events. Lines that arrive together are sent as one event. */
+/** Streams log lines to a browser. Lines that arrive together are sent as one message. */
 record LogStreamHandler(Logs logs) {
 
     private static final int TAIL_LINES = 500;
@@ -25,8 +25,6 @@ record LogStreamHandler(Logs logs) {
 
     /** Longer lines are truncated, so that the browser does not have to render lines of unlimited length. */
     private static final int MAX_LINE_LENGTH = 8 * 1024;
-
-    private static final long HEARTBEAT_SECONDS = 5;
 
     /** Log lines often come in bursts, so a short delay yields larger batches. */
     private static final long BATCH_DELAY_MILLIS = 40;
@@ -40,17 +38,17 @@ record LogStreamHandler(Logs logs) {
         String serviceOrTask = exchange.query().getOrDefault("of", List.of("")).get(0);
         BlockingQueue<QueuedEvent> queue = new LinkedBlockingQueue<>(QUEUE_CAPACITY);
         Thread reader = Threads.create("skep-dashboard-logs", () -> readLogs(serviceOrTask, queue));
-        try (OutputStream out = exchange.stream(200, SseWriter.HEADERS)) {
+        try (EventSocket socket = new EventSocket(exchange)) {
             reader.start();
-            SseWriter events = new SseWriter(out);
-            while (!exchange.abandoned() && allowed.getAsBoolean()) {
-                QueuedEvent item = queue.poll(HEARTBEAT_SECONDS, TimeUnit.SECONDS);
+            socket.send(Map.of());
+            while (socket.isOpen() && allowed.getAsBoolean()) {
+                QueuedEvent item = queue.poll(EventSocket.HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
                 if (item == null) {
-                    events.send("beat", "");
+                    socket.send(Map.of());
                 } else if (item.event().equals("line")) {
-                    sendBatch(item, queue, events);
+                    sendBatch(item, queue, socket);
                 } else {
-                    events.send(item.event(), item.value());
+                    socket.send(Map.of(item.event(), item.value()));
                 }
             }
         } catch (InterruptedException e) {
@@ -60,14 +58,14 @@ record LogStreamHandler(Logs logs) {
         }
     }
 
-    private static void sendBatch(QueuedEvent first, BlockingQueue<QueuedEvent> queue, SseWriter events)
+    private static void sendBatch(QueuedEvent first, BlockingQueue<QueuedEvent> queue, EventSocket socket)
             throws IOException, InterruptedException {
         Thread.sleep(BATCH_DELAY_MILLIS);
         List<Object> lines = new ArrayList<>(List.of(first.value()));
         while (queue.peek() != null && queue.peek().event().equals("line")) {
             lines.add(queue.poll().value());
         }
-        events.send("lines", lines);
+        socket.send(Map.of("lines", lines));
     }
 
     private void readLogs(String serviceOrTask, BlockingQueue<QueuedEvent> queue) {

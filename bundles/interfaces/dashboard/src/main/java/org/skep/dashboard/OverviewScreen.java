@@ -8,7 +8,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntUnaryOperator;
 import java.util.regex.Pattern;
@@ -20,6 +19,7 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session.Screen;
 import org.skep.dashboard.snapshot.ClusterSnapshot;
+import org.skep.dashboard.snapshot.Problems;
 import org.skep.dashboard.snapshot.SnapshotObject;
 
 /** Lays out the output of {@code overview}. On a terminal, the tables share the rows of the screen. */
@@ -71,16 +71,17 @@ record OverviewScreen(
         if (swarm.text("quorumLost").equals("true")) {
             return "The quorum is lost. Run \"doctor\".";
         }
-        List<String> sentences = new ArrayList<>();
-        sections.stream()
-                .filter(OverviewScreen::hasProblem)
-                .forEach(section -> sentences.add(section.content().problem()));
         int problems = problems().rows().size();
-        if (problems > 0) {
-            sentences.add("The swarm has " + problems + (problems == 1 ? " problem" : " problems"));
-        }
+        // The problems of sections, such as alerts, mostly repeat the other problems.
+        List<String> sentences = new ArrayList<>(
+                problems > 0
+                        ? List.of(Problems.headline(problems))
+                        : sections.stream()
+                                .filter(OverviewScreen::hasProblem)
+                                .map(section -> section.content().problem())
+                                .toList());
         long converging = snapshot.objects("services").stream()
-                .filter(service -> service.text("phase").equals("moving"))
+                .filter(service -> service.object("status").text("kind").equals("moving"))
                 .count();
         if (converging > 0) {
             sentences.add(converging + (converging == 1 ? " service is" : " services are") + " converging");
@@ -94,8 +95,12 @@ record OverviewScreen(
             String node = problem.object("node").text("name");
             String service = problem.text("service");
             String subject = !node.isEmpty() ? "Node " + node : service.isEmpty() ? "" : "Service " + service;
-            String detail = problem.text("detail");
-            return (subject + " " + problem.text("summary")).strip() + (detail.isEmpty() ? "" : ": " + detail);
+            String details =
+                    problem.list("details").stream().map(String::valueOf).collect(Collectors.joining("; "));
+            String remedy = problem.text("remedy");
+            return (subject + " " + problem.text("summary")).strip()
+                    + (details.isEmpty() ? "" : ": " + details)
+                    + (remedy.isEmpty() ? "" : " (" + remedy + ")");
         });
         Stream<String> ofSections = sections.stream()
                 .filter(section -> !section.error().isEmpty())
@@ -106,42 +111,36 @@ record OverviewScreen(
     }
 
     private Table nodes() {
-        Map<String, Long> running = snapshot.objects("tasks").stream()
-                .filter(task -> task.text("state").equals("running")
-                        && task.text("wanted").equals("true"))
-                .collect(Collectors.groupingBy(task -> task.text("node"), Collectors.counting()));
-        boolean hasTasks = snapshot.swarm().number("omittedTasks") == 0;
         return new Table(
                 List.of("NODE", "STATUS", "AVAILABILITY", "MANAGER STATUS", "TASKS"),
                 snapshot.objects("nodes").stream()
                         .sorted(Comparator.comparing(node -> node.text("state").equals("ready")))
                         .map(node -> List.of(
                                 node.text("name"),
-                                node.text("state"),
+                                label(node),
                                 node.text("availability"),
                                 node.text("manager"),
-                                hasTasks && node.text("state").equals("ready")
-                                        ? String.valueOf(running.getOrDefault(node.id(), 0L))
-                                        : ""))
+                                node.text("running")))
                         .toList());
     }
 
     private Table services() {
-        List<String> phases = List.of("stuck", "moving", "converged");
+        List<String> kinds = List.of("bad", "moving", "good", "idle");
         return new Table(
                 List.of("SERVICE", "REPLICAS", "STATE", "IMAGE"),
                 snapshot.objects("services").stream()
-                        .sorted(Comparator.comparing(service -> phases.indexOf(service.text("phase"))))
+                        .sorted(Comparator.comparing(service ->
+                                kinds.indexOf(service.object("status").text("kind"))))
                         .map(service -> List.of(
                                 service.text("name"),
-                                service.text("available") + "/" + service.text("total"),
-                                switch (service.text("phase")) {
-                                    case "moving" -> "converging";
-                                    case "converged" -> "ready";
-                                    default -> service.text("phase");
-                                },
+                                service.text("count"),
+                                label(service),
                                 service.text("image").replaceFirst("@sha256:.*", "")))
                         .toList());
+    }
+
+    private static String label(SnapshotObject object) {
+        return object.object("status").text("label").toLowerCase(Locale.ROOT);
     }
 
     private Table table(SectionJson.Section section) {

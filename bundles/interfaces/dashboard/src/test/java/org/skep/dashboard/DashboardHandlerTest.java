@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -70,6 +72,7 @@ class DashboardHandlerTest {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final PluginServices<Panel> panels = new PluginServices<>(Duration.ofMinutes(1));
     private final PluginServices<DashboardSection> sections = new PluginServices<>(Duration.ofMinutes(1));
+    private final AtomicReference<String> plan = new AtomicReference<>();
     private FileUsers users;
     private UserKey laptop;
     private DashboardListener listener;
@@ -122,6 +125,10 @@ class DashboardHandlerTest {
     private int run(List<String> arguments, Visitor caller) throws InterruptedException {
         if (arguments.contains("exec")) {
             closed.await();
+        }
+        if (arguments.contains("--dry-run")) {
+            new PrintStream(caller.out(), true, StandardCharsets.UTF_8).println(plan.get());
+            return 0;
         }
         origins.add(caller.origin());
         executedCommands.add(caller.user() + " as " + caller.role().get() + ": " + arguments);
@@ -186,7 +193,7 @@ class DashboardHandlerTest {
     })
     void commandHasTheClientsAddressOnlyIfARouteConfirmsIt(String header, String value, String origin)
             throws Exception {
-        send("POST", "/run", "service\0scale\0web=3", "Cookie", signIn("alice"), "Skep-Page", "1", header, value);
+        send("POST", "/run", "service scale web=3", "Cookie", signIn("alice"), "Skep-Page", "1", header, value);
 
         assertThat(origins).singleElement().asString().startsWith(origin);
     }
@@ -221,7 +228,7 @@ class DashboardHandlerTest {
         String cookie = signIn("alice");
 
         HttpResponse<String> response =
-                send("POST", "/run", "service\0scale\0web=3", "Cookie", cookie, "Skep-Page", "1", header, value);
+                send("POST", "/run", "service scale web=3", "Cookie", cookie, "Skep-Page", "1", header, value);
 
         assertThat(response.statusCode()).isEqualTo(403);
         assertThat(executedCommands).isEmpty();
@@ -229,7 +236,7 @@ class DashboardHandlerTest {
 
     @Test
     void rejectsPostWithoutCsrfHeader() throws Exception {
-        HttpResponse<String> response = send("POST", "/run", "service\0scale\0web=3", "Cookie", signIn("alice"));
+        HttpResponse<String> response = send("POST", "/run", "service scale web=3", "Cookie", signIn("alice"));
 
         assertThat(response.statusCode()).isEqualTo(403);
         assertThat(executedCommands).isEmpty();
@@ -241,21 +248,68 @@ class DashboardHandlerTest {
         users.setRole("alice", Role.VIEWER);
 
         HttpResponse<String> response =
-                send("POST", "/run", "service\0scale\0web=3; user ls", "Cookie", cookie, "Skep-Page", "1");
+                send("POST", "/run", "service scale 'web=3; user ls'", "Cookie", cookie, "Skep-Page", "1");
 
         assertThat(response.body()).contains("<b>done</b>", "\"status\":0");
-        assertThat(response.headers().firstValue("Content-Type")).contains("application/json");
+        assertThat(response.headers().firstValue("Content-Type")).contains("application/x-ndjson");
         assertThat(executedCommands).containsExactly("alice as VIEWER: [service, scale, web=3; user ls]");
     }
 
     @ParameterizedTest
     @CsvSource({"user add eve", "swarm join-token worker", "service rm web", "service", "service scale"})
     void rejectsCommandsOutsideAllowList(String line) throws Exception {
-        String arguments = line.replace(' ', '\0');
-
-        assertThat(send("POST", "/run", arguments, "Cookie", signIn("alice"), "Skep-Page", "1")
+        assertThat(send("POST", "/run", line, "Cookie", signIn("alice"), "Skep-Page", "1")
                         .statusCode())
                 .isEqualTo(403);
+        assertThat(executedCommands).isEmpty();
+    }
+
+    @Test
+    void parsesQuotesAsTheShellDoesAndRunsOnlyOneCommand() throws Exception {
+        String cookie = signIn("alice");
+
+        assertThat(runStatus(cookie, "service update web --env-add \"A=b c\" --env-add B=\"d\""))
+                .isEqualTo(200);
+        for (String more : List.of("; user ls", "| grep x", "&& user ls", "\nuser ls", "\"open")) {
+            assertThat(runStatus(cookie, "service update web " + more)).as(more).isEqualTo(400);
+        }
+
+        assertThat(executedCommands)
+                .containsExactly("alice as OPERATOR: [service, update, web, --env-add, A=b c, --env-add, B=d]");
+    }
+
+    @Test
+    void runsAConfirmedCommandOnlyWhileItsPreviewIsTheSame() throws Exception {
+        String cookie = signIn("alice");
+        plan.set("service db stops while volume data (300.1MiB) moves");
+        String digest = send("POST", "/run", "node drain --dry-run n1", "Cookie", cookie, "Skep-Page", "1")
+                .body()
+                .replaceAll("(?s).*\"digest\":\"(\\w+).*", "$1");
+        Callable<String> confirm = () -> send(
+                        "POST",
+                        "/run?digest=" + digest,
+                        "node drain n1\0node drain --dry-run n1",
+                        "Cookie",
+                        cookie,
+                        "Skep-Page",
+                        "1")
+                .body();
+
+        plan.set("service db can block the drain");
+        assertThat(confirm.call()).isEqualToIgnoringNewLines("{\"changed\":true}");
+        assertThat(executedCommands).isEmpty();
+
+        plan.set("service db stops while volume data (301.7MiB) moves");
+        assertThat(confirm.call()).contains("\"status\":0");
+        assertThat(executedCommands).containsExactly("alice as OPERATOR: [node, drain, n1]");
+    }
+
+    @Test
+    void refusesACommandThatArrivesAfterItsDeadline() throws Exception {
+        HttpResponse<String> response =
+                send("POST", "/run?deadline=1000", "service scale web=3", "Cookie", signIn("alice"), "Skep-Page", "1");
+
+        assertThat(response.body()).contains("the command did not run");
         assertThat(executedCommands).isEmpty();
     }
 
@@ -315,8 +369,7 @@ class DashboardHandlerTest {
     }
 
     private int runStatus(String cookie, String line) throws Exception {
-        return send("POST", "/run", line.replace(' ', '\0'), "Cookie", cookie, "Skep-Page", "1")
-                .statusCode();
+        return send("POST", "/run", line, "Cookie", cookie, "Skep-Page", "1").statusCode();
     }
 
     private HttpResponse<InputStream> openConsole(String cookie) throws Exception {
@@ -443,14 +496,7 @@ class DashboardHandlerTest {
                         .body())
                 .contains("OWN a")
                 .doesNotContain("Alerts");
-        assertThat(send(
-                                "POST",
-                                "/run?page=service&subject=web",
-                                "service\0run\0web",
-                                "Cookie",
-                                cookie,
-                                "Skep-Page",
-                                "1")
+        assertThat(send("POST", "/run?page=service&subject=web", "service run web", "Cookie", cookie, "Skep-Page", "1")
                         .statusCode())
                 .isEqualTo(200);
         assertThat(runStatus(cookie, "service run web")).isEqualTo(403);

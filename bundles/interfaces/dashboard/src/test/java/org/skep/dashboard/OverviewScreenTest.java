@@ -34,7 +34,8 @@ class OverviewScreenTest {
                             .boxed()
                             .collect(Collectors.toMap(
                                     i -> "id" + i,
-                                    i -> Map.of("name", "web" + i, "phase", i == 999 ? "stuck" : "converged"))));
+                                    i -> Map.of(
+                                            "name", "web" + i, "status", Map.of("kind", i == 999 ? "bad" : "good")))));
 
     private static List<String> render(SectionJson.Section... sections) {
         Outcome outcome = new OverviewScreen(

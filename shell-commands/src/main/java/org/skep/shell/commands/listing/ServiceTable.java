@@ -6,6 +6,7 @@ import java.util.Map;
 import org.skep.api.command.Column;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
+import org.skep.control.status.ReplicaSummary;
 import org.skep.protocol.Service;
 import org.skep.protocol.control.TaskCounts;
 

@@ -5,32 +5,22 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.IntSummaryStatistics;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.command.StillRunning;
 import org.skep.control.Control;
-import org.skep.protocol.HostPaths;
+import org.skep.control.status.DrainState;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
-import org.skep.protocol.NodeStatus;
-import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
-import org.skep.protocol.TaskState;
-import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.SlotHealth;
-import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.protocol.value.GoDuration;
-import org.skep.protocol.volume.VolumeMove;
 import org.skep.shell.commands.listing.NaturalOrder;
 import org.skep.shell.commands.progress.ProgressDisplay;
 import org.skep.shell.commands.progress.ProgressLine;
@@ -42,7 +32,6 @@ record DrainProgress(Control control, InstantSource clock, Session session) {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final int MAX_LISTED_TASKS = 10;
-    private static final int MAX_LISTED_FAILURES = 3;
 
     /**
      * @param node the node as the drain has stored it
@@ -59,7 +48,7 @@ record DrainProgress(Control control, InstantSource clock, Session session) {
         }
         ProgressDisplay display = ProgressDisplay.forSession(session);
         IntSummaryStatistics taskCounts = new IntSummaryStatistics();
-        State state = WaitLoop.every(POLL_INTERVAL, () -> read(node, name, tasks))
+        DrainState state = WaitLoop.every(POLL_INTERVAL, () -> read(node.getId(), name, tasks))
                 .deadline(clock, timeout.map(clock.instant()::plus).orElse(Instant.MAX))
                 .progress(current -> {
                     taskCounts.accept(current.remaining().size());
@@ -69,7 +58,7 @@ record DrainProgress(Control control, InstantSource clock, Session session) {
                 })
                 .detachedMessage("Node " + name + " is still draining in the background.\nUse `node ps " + name
                         + "` to check progress.")
-                .until(State::isDrained);
+                .until(DrainState::isDrained);
         if (!state.remaining().isEmpty()) {
             throw timeoutError(name, state.remaining(), timeout.orElseThrow());
         }
@@ -90,81 +79,24 @@ record DrainProgress(Control control, InstantSource clock, Session session) {
             }
             session.err().println("WARNING! After the drain, " + slot.reason());
         }
-        warnAboutData(node.getId(), name, state.volumes());
+        state.describeLeftData(name).forEach(line -> session.err().println("WARNING! " + line));
     }
 
-    /** @param slots the slots that had a task on the node, and are not healthy yet */
-    private record State(List<Task> remaining, List<Volume> volumes, List<Volume> moving, List<SlotHealth> slots) {
-        boolean isDrained() {
-            return remaining.isEmpty()
-                    && moving.isEmpty()
-                    && slots.stream().noneMatch(slot -> slot.state() == SlotHealth.State.STARTING);
+    private DrainState read(String id, String name, List<Task> tasksBefore) {
+        DrainState state = DrainState.of(
+                control.nodes().get(id),
+                control.tasks().onNode(id),
+                control.volumes().listWithHostPaths(),
+                () -> DrainState.unhealthySlots(
+                        tasksBefore, control.services().list(), control.tasks()::ofService, clock.instant()));
+        Optional<SkepException> obstacle = state.findObstacle(name);
+        if (obstacle.isPresent()) {
+            throw obstacle.get();
         }
+        return state;
     }
 
-    private State read(Node node, String name, List<Task> tasks) {
-        List<Task> remaining = remainingTasks(node.getId());
-        List<Volume> volumes = control.volumes().listWithHostPaths();
-        List<Volume> moving = volumes.stream()
-                .filter(volume -> (VolumeLocations.isMoving(volume) || awaitsRetry(volume.getMove()))
-                        && volume.getMove().getFromNodeId().equals(node.getId()))
-                .toList();
-        List<SlotHealth> slots = remaining.isEmpty() ? unhealthySlots(tasks) : List.of();
-        // Other moves finish first, so that the error describes the final state.
-        if (moving.isEmpty() && !node.getSpec().getForceDrain()) {
-            requireNoFailedMove(node.getId(), name, volumes);
-            requireNoFailedReplacement(name, remaining, slots);
-        }
-        return new State(remaining, volumes, moving, slots);
-    }
-
-    private List<SlotHealth> unhealthySlots(List<Task> tasks) {
-        Map<String, Set<Long>> slotsByService = tasks.stream()
-                // An earlier command may have started the drain.
-                .filter(task -> task.getStatus().getState().getNumber() <= TaskState.RUNNING_VALUE
-                        || task.getStatus().getState() == TaskState.SHUTDOWN)
-                .collect(Collectors.groupingBy(
-                        Task::getServiceId, Collectors.mapping(Task::getSlot, Collectors.toSet())));
-        List<Service> services = control.services().list();
-        SlotHealthRules rules = new SlotHealthRules(
-                name -> services.stream()
-                        .filter(service -> Names.of(service).equals(name))
-                        .findFirst(),
-                control.tasks()::ofService,
-                clock.instant());
-        return services.stream()
-                .filter(service -> service.getSpec().hasReplicated() && slotsByService.containsKey(service.getId()))
-                .flatMap(service -> control.tasks().ofService(service.getId()).stream()
-                        .filter(task -> slotsByService.get(service.getId()).contains(task.getSlot()))
-                        .collect(Collectors.groupingBy(Task::getSlot))
-                        .values()
-                        .stream()
-                        .map(slot -> rules.of(service, slot)))
-                .filter(slot -> slot.state() != SlotHealth.State.HEALTHY)
-                .toList();
-    }
-
-    private static void requireNoFailedReplacement(String name, List<Task> remaining, List<SlotHealth> slots) {
-        for (Task task : remaining) {
-            if (task.hasDrainFailure() && task.getDesiredStateValue() <= TaskState.RUNNING_VALUE) {
-                throw SkepException.state(
-                        "NOT_DRAINED",
-                        "cannot drain node " + name + ": task " + TaskNames.of(task) + " cannot move: "
-                                + task.getDrainFailure().getError(),
-                        "the task keeps running; remove the cause and repeat the command, or add --force to stop the task");
-            }
-        }
-        for (SlotHealth slot : slots) {
-            if (slot.state() == SlotHealth.State.FAILED) {
-                throw SkepException.state(
-                        "NOT_DRAINED",
-                        "node " + name + " has no tasks, but " + slot.reason(),
-                        "see \"service ps\", or make the node active again");
-            }
-        }
-    }
-
-    private static List<ProgressLine> lines(String name, State state, int total) {
+    private static List<ProgressLine> lines(String name, DrainState state, int total) {
         String line =
                 state.remaining().size() + " of " + total + (total == 1 ? " task" : " tasks") + " still on " + name;
         if (state.remaining().isEmpty() && state.moving().isEmpty()) {
@@ -175,59 +107,6 @@ record DrainProgress(Control control, InstantSource clock, Session session) {
                         state.moving().stream()
                                 .filter(VolumeLocations::isMoving)
                                 .map(volume -> MoveProgressLine.of(Names.of(volume), volume.getMove())))
-                .toList();
-    }
-
-    private static boolean awaitsRetry(VolumeMove move) {
-        return move.getDrain()
-                && move.getPhase() == VolumeMove.Phase.FAILED
-                && move.getError().isEmpty();
-    }
-
-    private static void requireNoFailedMove(String id, String name, List<Volume> volumes) {
-        String failures = volumes.stream()
-                .filter(volume -> volume.getMove().getDrain()
-                        && volume.getMove().getFromNodeId().equals(id)
-                        && !volume.getMove().getError().isEmpty())
-                // The sources of a group have one error.
-                .collect(Collectors.groupingBy(
-                        volume -> volume.getMove().getError(),
-                        TreeMap::new,
-                        Collectors.mapping(VolumeLocations::describe, Collectors.joining(", "))))
-                .entrySet()
-                .stream()
-                .map(failure -> failure.getValue() + " cannot move: " + failure.getKey())
-                .limit(MAX_LISTED_FAILURES)
-                .collect(Collectors.joining("; "));
-        if (!failures.isEmpty()) {
-            throw SkepException.state(
-                    "NOT_DRAINED",
-                    "cannot drain node " + name + ": " + failures,
-                    "the tasks that need the data stay on the node, and \"volume data\" lists them all; remove the cause and repeat the command, or add --force to stop the tasks");
-        }
-    }
-
-    private void warnAboutData(String id, String name, List<Volume> volumes) {
-        volumes.stream()
-                .filter(volume -> VolumeLocations.isCurrentOn(volume, id) && !VolumeLocations.hasEngineDriver(volume))
-                .filter(volume -> HostPaths.isVolume(volume)
-                        || VolumeLocations.records(volume).stream()
-                                .anyMatch(record -> record.getNodeId().equals(id)))
-                .forEach(volume -> session.err()
-                        .println("WARNING! Node " + name + " still has data of " + VolumeLocations.describe(volume)
-                                + (volume.getMove().getDrain()
-                                                && !volume.getMove().getError().isEmpty()
-                                        ? ": " + volume.getMove().getError()
-                                        : "")));
-    }
-
-    private List<Task> remainingTasks(String id) {
-        boolean down = control.nodes().get(id).getStatus().getState() == NodeStatus.State.DOWN;
-        return control.tasks().onNode(id).stream()
-                .filter(task -> task.getStatus().getState().getNumber() <= TaskState.RUNNING_VALUE
-                        || ConstraintRejection.mayStillRun(task))
-                // The task states of a down node are unknown, so ignore its tasks whose desired state is past RUNNING.
-                .filter(task -> !down || task.getDesiredState().getNumber() <= TaskState.RUNNING_VALUE)
                 .toList();
     }
 

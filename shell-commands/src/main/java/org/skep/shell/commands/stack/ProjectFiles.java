@@ -27,6 +27,8 @@ record ProjectFiles(String directory, Optional<byte[]> stdinComposeFile, Sources
 
     private static final String STDIN = "-";
     private static final int MAX_STDIN_SIZE = 8 << 20;
+    private static final String SEND_PROJECT = "pipe \"tar c .\" into the command and use - as the file, as in"
+            + " \"tar c . | ssh -p 8022 HOST stack deploy NAME -\"";
 
     /** Reads from a directory, which may be relative to the local client's working directory. */
     static ProjectFiles of(Session session, String directory) {
@@ -72,10 +74,7 @@ record ProjectFiles(String directory, Optional<byte[]> stdinComposeFile, Sources
             return Arrays.copyOf(stdinComposeFile.get(), Math.min(maxBytes, stdinComposeFile.get().length));
         }
         if (otherFiles instanceof LocalFiles && !Path.of(path).isAbsolute()) {
-            throw new FileSystemException(
-                    path,
-                    null,
-                    "this session has no working directory: pipe \"tar c .\" into the command and use - as the file");
+            throw new FileSystemException(path, null, "this session has no working directory: " + SEND_PROJECT);
         }
         return otherFiles.read(path, maxBytes);
     }
@@ -92,9 +91,7 @@ record ProjectFiles(String directory, Optional<byte[]> stdinComposeFile, Sources
             throw path.isEmpty()
                     ? new NoSuchFileException(path)
                     : new FileSystemException(
-                            path,
-                            null,
-                            "reading files on this host requires the admin role: pipe \"tar c .\" into the command and use - as the file");
+                            path, null, "reading files on this host requires the admin role: " + SEND_PROJECT);
         }
 
         @Override

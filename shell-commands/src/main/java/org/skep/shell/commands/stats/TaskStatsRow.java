@@ -7,7 +7,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.Times;
 import org.skep.protocol.reach.Usage;
 import org.skep.protocol.value.ByteSize;
-import org.skep.shell.commands.listing.DecimalSize;
+import org.skep.protocol.value.DecimalSize;
 
 /**
  * A task's resource usage, formatted as in {@code docker stats}.

@@ -12,10 +12,10 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.control.FindVolumeCopiesRequest;
 import org.skep.protocol.control.VolumeList;
+import org.skep.protocol.value.DecimalSize;
 import org.skep.protocol.value.HumanDurations;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.shell.commands.listing.DecimalSize;
 
 /** Lists the copies of volumes for a prompt. */
 public record VolumeCopies(Control control) {

@@ -35,7 +35,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSummary;
-import org.skep.shell.commands.listing.DecimalSize;
+import org.skep.protocol.value.DecimalSize;
 import org.skep.shell.commands.listing.FilterKeys;
 import org.skep.shell.commands.listing.FilterOption;
 import org.skep.shell.commands.listing.LabelColumns;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.skep.control.status.ReplicaSummary;
 import org.skep.control.status.ServiceTasks;
 import org.skep.protocol.GlobalJob;
 import org.skep.protocol.GlobalService;

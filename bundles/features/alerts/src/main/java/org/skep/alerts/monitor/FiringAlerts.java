@@ -1,7 +1,10 @@
 package org.skep.alerts.monitor;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -27,12 +30,17 @@ public final class FiringAlerts implements StatusSource {
     }
 
     static Optional<String> describe(List<AlertStatus> alerts) {
-        long firing = alerts.stream()
+        Map<Boolean, Long> bySilence = alerts.stream()
                 .filter(status ->
                         status.alert().firing() && status.alert().clearedAt().isEmpty())
-                .count();
-        return firing == 0
-                ? Optional.empty()
-                : Optional.of(firing == 1 ? "1 alert is firing" : firing + " alerts are firing");
+                .collect(Collectors.partitioningBy(AlertStatus::silenced, Collectors.counting()));
+        return Stream.concat(count(bySilence.get(false), "firing"), count(bySilence.get(true), "silenced"))
+                .reduce((firing, silenced) -> firing + ", and " + silenced);
+    }
+
+    private static Stream<String> count(long alerts, String state) {
+        return alerts == 0
+                ? Stream.empty()
+                : Stream.of((alerts == 1 ? "1 alert is " : alerts + " alerts are ") + state);
     }
 }

@@ -221,8 +221,8 @@ class CommandsTest {
                 .containsExactly("node-down/n1|Silenced|critical|1970-01-01T00:00:00Z||Down");
         assertThat(list(new AlertSilences(swarm.swarm())).get(0)).matches("node-down/n1\\|2030-01-01T02:.*\\|ann\\|");
         assertThat(section.content(DashboardSection.Page.OVERVIEW, "").problem())
-                .as("a silenced alert still fires")
-                .isEqualTo("1 alert is firing");
+                .as("a silenced alert is still a problem")
+                .isEqualTo("1 alert is silenced");
         Metric metric = new AlertMetrics(swarm.swarm()).metrics().get(0);
         assertThat(metric.name()).isEqualTo("alert_firing");
         assertThat(metric.labels()).containsEntry("subject", "n1");

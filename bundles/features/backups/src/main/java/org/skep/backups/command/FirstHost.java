@@ -27,7 +27,7 @@ import org.skep.backups.restore.VolumePlacer;
 import org.skep.control.server.volume.VolumeNodes;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
-import org.skep.shell.commands.listing.DecimalSize;
+import org.skep.protocol.value.DecimalSize;
 import org.skep.store.View;
 import org.skep.volumes.restic.ResticRepository;
 

@@ -13,7 +13,7 @@ import org.skep.backups.restore.VolumePlacer;
 import org.skep.backups.state.SavedVolume;
 import org.skep.protocol.Names;
 import org.skep.protocol.VolumeLocations;
-import org.skep.shell.commands.listing.DecimalSize;
+import org.skep.protocol.value.DecimalSize;
 import org.skep.store.View;
 
 /**

@@ -19,8 +19,8 @@ import org.skep.control.server.volume.BackupTargets;
 import org.skep.protocol.Names;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
+import org.skep.protocol.value.DecimalSize;
 import org.skep.protocol.volume.VolumeBackupRun;
-import org.skep.shell.commands.listing.DecimalSize;
 import org.skep.store.View;
 
 /** What would be lost if all hosts failed now, and the newest backup was restored. */

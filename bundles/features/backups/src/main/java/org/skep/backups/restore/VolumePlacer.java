@@ -21,8 +21,8 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.PublishedPorts;
+import org.skep.protocol.value.DecimalSize;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.shell.commands.listing.DecimalSize;
 import org.skep.store.View;
 import org.skep.store.volume.VolumeUse;
 

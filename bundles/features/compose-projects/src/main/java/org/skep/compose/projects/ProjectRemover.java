@@ -162,7 +162,8 @@ public record ProjectRemover(ComposeProjects projects, String project, Optional<
 
     private boolean isSelected(Volume volume, List<Service> removed) {
         String name = Names.of(volume);
-        return file.map(named -> declares(named, name) && isMountedIn(named, name)).orElse(true)
+        return file.map(named -> declares(named, name) && isMountedIn(named, name))
+                        .orElse(true)
                 || removed.stream().anyMatch(service -> hasAnonymousVolume(service, name));
     }
 

@@ -6,9 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.skep.control.Stacks;
-import org.skep.control.status.Phase;
+import org.skep.control.status.ReplicaSummary;
 import org.skep.control.status.ServiceState;
-import org.skep.control.status.SlotStatus;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.PortConfig;
@@ -16,15 +15,14 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateChecks;
-import org.skep.protocol.UpdateStatus.UpdateState;
+import org.skep.protocol.control.TaskCounts;
 
 /** Converts a service and its status to the dashboard's JSON form. */
 final class ServiceView {
 
     private ServiceView() {}
 
-    /** @param running the number of running tasks of all revisions */
-    static Map<String, Object> of(ServiceState status, long running, boolean includeSlots) {
+    static Map<String, Object> of(ServiceState status, Status summary, TaskCounts counts) {
         Service service = status.service();
         ServiceSpec spec = service.getSpec();
         return Map.ofEntries(
@@ -32,17 +30,13 @@ final class ServiceView {
                 entry("stack", spec.getAnnotations().getLabelsOrDefault(Stacks.LABEL, "")),
                 entry("image", spec.getTask().getContainer().getImage()),
                 entry("mode", mode(spec)),
-                entry("job", status.job()),
                 entry("replicas", spec.getReplicated().getReplicas()),
-                entry("done", status.done()),
-                entry("available", status.job() ? status.done() : Math.max(running, status.done())),
-                entry("total", status.total()),
-                entry("phase", phase(status.phase())),
-                entry("reason", status.reason()),
-                entry("update", updateMessage(service)),
+                entry("status", summary.toJson()),
+                entry("count", ReplicaSummary.of(service, counts).text()),
+                entry("progress", progress(status, counts)),
+                entry("update", updateMessage(status)),
                 entry("canaries", CheckedUpdates.isUnpromoted(service)),
                 entry("promotable", isPromotable(service)),
-                entry("places", includeSlots ? unconvergedSlots(status) : List.of()),
                 entry("ports", ports(service)),
                 entry("networks", networks(spec)),
                 entry("updated", Times.instant(service.getMeta().getUpdatedAt()).toEpochMilli()),
@@ -65,34 +59,16 @@ final class ServiceView {
         };
     }
 
-    private static String phase(Phase phase) {
-        return switch (phase) {
-            case CONVERGED -> "converged";
-            case UNDER_WAY -> "moving";
-            case STUCK -> "stuck";
-        };
+    /** Returns the percentage of the tasks that run or have completed. */
+    private static long progress(ServiceState status, TaskCounts counts) {
+        long available = status.job() ? status.done() : Math.max(counts.getRunning(), status.done());
+        return Math.min(100, 100 * available / Math.max(1, status.total()));
     }
 
-    private static String updateMessage(Service service) {
-        UpdateState state = service.getUpdateStatus().getState();
-        return switch (state) {
-            case UNKNOWN, COMPLETED, ROLLBACK_COMPLETED -> "";
-            default -> service.getUpdateStatus().getMessage();
-        };
-    }
-
-    /** Returns the slots that have not reached their desired state. */
-    private static List<Map<String, Object>> unconvergedSlots(ServiceState status) {
-        return status.phase() == Phase.CONVERGED
-                ? List.of()
-                : status.slots().stream()
-                        .filter(slot -> slot.phase() != Phase.CONVERGED && slot.counts())
-                        .map(ServiceView::slot)
-                        .toList();
-    }
-
-    private static Map<String, Object> slot(SlotStatus slot) {
-        return Map.of("name", slot.name(), "stuck", slot.phase() == Phase.STUCK, "why", slot.reasons());
+    /** Returns the progress of an update with canaries, unless the status already has that text. */
+    private static String updateMessage(ServiceState status) {
+        String message = status.service().getUpdateStatus().getMessage();
+        return CheckedUpdates.isUnpromoted(status.service()) && !status.reason().contains(message) ? message : "";
     }
 
     /** Prefers the allocated ports, because they include dynamically assigned port numbers. */

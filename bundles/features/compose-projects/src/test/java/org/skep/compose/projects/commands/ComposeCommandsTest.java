@@ -1,11 +1,5 @@
 package org.skep.compose.projects.commands;
 
-import java.util.Set;
-import java.util.LinkedHashSet;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.ArrayList;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -17,20 +11,24 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.ContainerLabels;
 import org.skep.api.swarm.ServiceOption;
 import org.skep.builds.EngineImageBuilder;
-import org.skep.compose.projects.ProjectServices;
 import org.skep.compose.projects.DependencyGraph;
+import org.skep.compose.projects.ProjectServices;
 import org.skep.control.ServiceChanges.Follower;
 import org.skep.control.Stacks;
 import org.skep.control.status.ServiceState;
@@ -686,7 +684,8 @@ class ComposeCommandsTest {
         Set<String> started = new LinkedHashSet<>();
         control.afterServiceUpdate = () -> control.services.stream()
                 .filter(service -> service.getSpec().getReplicated().getReplicas() > 0)
-                .forEach(service -> started.add(service.getSpec().getAnnotations().getName().replace("shop_", "")));
+                .forEach(service ->
+                        started.add(service.getSpec().getAnnotations().getName().replace("shop_", "")));
 
         printed(new ComposeStart(control, CLOCK), named.isEmpty() ? new String[0] : new String[] {named});
 

@@ -1,4 +1,4 @@
-package org.skep.shell.commands.listing;
+package org.skep.protocol.value;
 
 import java.math.BigDecimal;
 import java.math.MathContext;

@@ -1,4 +1,4 @@
-package org.skep.shell.commands.listing;
+package org.skep.control.status;
 
 import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.Service;
