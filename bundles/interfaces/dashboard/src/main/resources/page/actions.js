@@ -6,15 +6,16 @@ import { live } from './state.js';
 
 /**
  * A button that opens a dialog. These members of the action get the values of the fields:
- * fields returns the content, line the command, preview a command whose output the user confirms, and input the
- * standard input of both commands. An action with input loads its preview on request.
+ * fields returns the content, line the command, preview a command whose output the user confirms, subject the
+ * { service } or { stack } that must not change after the preview, and input the standard input of both commands.
+ * An action with input loads its preview on request.
  */
 export const commandButton = (label, { role = 'operator', ...action }) =>
   hasRole(role) && h('button', { type: 'button', onclick: () => openCommandDialog({ submitLabel: label, ...action }) }, label);
 
 export const closeDialogs = () => document.querySelectorAll('dialog').forEach(dialog => dialog.close());
 
-function openCommandDialog({ title, fields = () => [], line, preview: previewLine, input, submitLabel, query, renderText, nextLink }) {
+function openCommandDialog({ title, fields = () => [], line, preview: previewLine, subject, input, submitLabel, query, renderText, nextLink }) {
   const dialog = document.createElement('dialog');
   const controller = new AbortController();
   const values = () => Object.fromEntries(new FormData(dialog.querySelector('form') ?? undefined));
@@ -26,7 +27,7 @@ function openCommandDialog({ title, fields = () => [], line, preview: previewLin
   const previewKey = () => JSON.stringify([previewLine(values()), input?.(values())]);
   const needsPreview = () => previewLine && (preview?.key !== previewKey() || preview.status !== 0);
   const isDone = () => result?.status === 0;
-  const run = (commandLine, options) => runCommand(commandLine, { input: input?.(values()), query, signal: controller.signal, ...options });
+  const run = (commandLine, options) => runCommand(commandLine, { input: input?.(values()), query: query ?? new URLSearchParams(subject?.(values())), signal: controller.signal, ...options });
 
   const loadPreview = async () => {
     preview = { key: previewKey(), line: previewLine(values()) };

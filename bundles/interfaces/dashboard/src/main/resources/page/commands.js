@@ -27,7 +27,7 @@ export const quote = (...words) => words.map(word => (/^[\w@%+=:,./-]+$/.test(wo
 /**
  * Runs a command line, and returns its exit status, its lines as { out } or { err }, and the digest of its output.
  * With a preview, the server runs the preview again first, and returns { changed: true } if the output differs.
- * @param query names the page whose section offers the command
+ * @param query names the subject of a preview, or the page whose section offers the command
  */
 export async function runCommand(line, { preview, input = '', query = '', signal, onLine } = {}) {
   const result = { lines: [] };

@@ -29,6 +29,7 @@ export const deployButton = (label, name = '') =>
     ],
     preview: values => command(values, '--dry-run'),
     line: command,
+    subject: ({ stack }) => ({ stack: stack.trim() }),
     input: ({ file = '' }) => file,
     renderText: withLineLink,
     nextLink: ({ stack }) => h('a', { href: `/stacks/${encodeURIComponent(stack.trim())}` }, 'Open the stack'),

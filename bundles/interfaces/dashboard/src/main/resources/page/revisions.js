@@ -10,7 +10,7 @@ const POLL_INTERVAL = 3_000;
 /** The commands of a rollback. Without a number, the target is the previous revision. */
 export function rollbackCommands(noun, name, number) {
   const command = mode => () => quote(noun, 'rollback', mode, ...(number ? ['--to', String(number)] : []), name);
-  return { preview: command('--dry-run'), line: command('--detach') };
+  return { preview: command('--dry-run'), line: command('--detach'), subject: () => ({ [noun]: name }) };
 }
 
 export const rollbackButton = (noun, name, number) =>

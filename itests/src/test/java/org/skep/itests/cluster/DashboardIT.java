@@ -1,5 +1,6 @@
 package org.skep.itests.cluster;
 
+import java.util.function.Consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.api.testing.Requirement.CHROMIUM;
 import static org.skep.api.testing.Requirement.FAKETIME;
@@ -208,7 +209,7 @@ class DashboardIT {
     }
 
     @Test
-    void updateParsesQuotesAndShowsErrorsAndWarnings() throws IOException {
+    void updateParsesQuotesAndShowsErrorsAndNotices() throws IOException {
         skep(CREATE + "app x sleep 600");
         page.navigate("/services/app");
         page.click("Update");
@@ -220,9 +221,9 @@ class DashboardIT {
 
         page.click("Update");
         page.clickElement("input[name=flags]");
-        page.type("--env-add \"GREETING=hello world\" --env-add NAME=\"ann\" --image 127.0.0.1:9/app:v2");
+        page.type("--env-add \"GREETING=hello world\" --env-add NAME=\"ann\" --mount-add src=notes,dst=/n");
         page.clickElement("dialog button.main");
-        page.awaitTextIn("dialog", "could not be accessed", "The command has succeeded");
+        page.awaitTextIn("dialog", "NODE FAILURE", "notes", "The command has succeeded");
         page.saveScreenshots("warning");
         assertThat(inspect("app", "json .Spec.TaskTemplate.ContainerSpec.Env"))
                 .isEqualTo("[\"GREETING=hello world\",\"NAME=ann\"]");
@@ -249,6 +250,27 @@ class DashboardIT {
         page.clickElement("dialog button.main");
         page.click("Close");
         assertThat(inspect("app", ".Spec.Mode.Replicated.Replicas")).isEqualTo("1");
+    }
+
+    /** The dry run hides values, so both rollbacks have the same text. */
+    @ParameterizedTest
+    @ValueSource(strings = {"/stacks/hidden", "/services/hidden_app"})
+    void rollbackAsksAgainAfterAChangeThatItsPreviewHides(String path) {
+        String file = "services: {app: {image: x, network_mode: host, environment: {PW: %s}, deploy: {replicas: 0}}}";
+        Consumer<String> deploy = value -> manager.skepd()
+                .shell()
+                .run("stack deploy --resolve-image never -c - hidden", file.formatted(value), SwarmFixture.TIMEOUT)
+                .expectSuccess();
+        List.of("one", "two").forEach(deploy);
+        page.navigate(path);
+        page.click("Roll back");
+        page.awaitTextIn("dialog", "env-add PW");
+        deploy.accept("three");
+
+        page.clickElement("dialog button.main");
+
+        page.awaitTextIn("dialog", "the swarm has changed");
+        assertThat(inspect("hidden_app", "json .Spec.TaskTemplate.ContainerSpec.Env")).contains("PW=three");
     }
 
     @Test
@@ -290,7 +312,7 @@ class DashboardIT {
         page.click("line 4");
         page.paste("    env_file: app.env");
         page.click("Preview");
-        page.awaitTextIn("dialog .output", "app.env", "stack deploy NAME -");
+        page.awaitTextIn("dialog .output", "app.env", "skep stack deploy");
         page.saveScreenshots("deploy-error");
 
         page.upload(Files.writeString(

@@ -34,11 +34,11 @@ final class CommandOutput {
                 user.name(), user.role(), user.origin(), new ByteArrayInputStream(input), out, err, Optional.empty());
     }
 
-    /** Sends the last lines and the exit status. Returns the digest that identifies the output as a preview. */
-    String finish(int status) throws IOException {
+    /** Sends the last lines and the exit status. Returns the digest that identifies the output and the version as a preview. */
+    String finish(int status, String version) throws IOException {
         out.close();
         err.close();
-        String hex = HexFormat.of().formatHex(digest.digest());
+        String hex = HexFormat.of().formatHex(digest.digest()) + version;
         send(Map.of("status", status, "digest", hex));
         return hex;
     }

@@ -21,7 +21,7 @@ import org.skep.shell.visit.Visitor;
  * Runs shell commands for the dashboard, so that the shell's role checks and audit log apply. Each command runs as the
  * signed-in user, whom the shell represents as a {@link Visitor}.
  */
-record DashboardCommandHandler(Lines commandRunner, PluginPanels panels, MemoryBudget budget) {
+record DashboardCommandHandler(Lines commandRunner, PluginPanels panels, MemoryBudget budget, StoredVersion versions) {
 
     /** The commands that the dashboard uses. This list limits the damage from a stolen session. */
     private static final Set<String> ALLOWED_COMMANDS = Set.of(
@@ -48,7 +48,7 @@ record DashboardCommandHandler(Lines commandRunner, PluginPanels panels, MemoryB
     /**
      * Runs a command, and streams its {@link CommandOutput}. The body has up to three parts, separated by NUL: the
      * command line, the command line of the preview that the user has confirmed, and the standard input of both. The
-     * query has the preview's {@code digest}, and a {@code deadline} in epoch milliseconds.
+     * query has the preview's {@code digest}, the subject of the {@link StoredVersion}, and a {@code deadline} in epoch milliseconds.
      */
     void run(Exchange exchange, DashboardUser user, PluginPanels.Location location, BooleanSupplier allowed)
             throws IOException {
@@ -66,13 +66,14 @@ record DashboardCommandHandler(Lines commandRunner, PluginPanels panels, MemoryB
             try (OutputStream response = exchange.stream(200, headers)) {
                 CommandThread.run("skep-dashboard-command-" + user.name(), exchange, allowed, () -> {
                     try {
-                        if (preview.isEmpty()
-                                || run(preview.get(), user, input, OutputStream.nullOutputStream())
-                                        .equals(confirmed)) {
-                            run(command, user, input, response);
-                        } else {
-                            new CommandOutput(response).send(Map.of("changed", true));
+                        if (preview.isPresent()) {
+                            String digest = run(preview.get(), user, input, OutputStream.nullOutputStream(), "");
+                            if (!confirmed.equals(digest + versions.of(exchange, user))) {
+                                new CommandOutput(response).send(Map.of("changed", true));
+                                return;
+                            }
                         }
+                        run(command, user, input, response, preview.isEmpty() ? versions.of(exchange, user) : "");
                     } catch (IOException e) {
                         // The browser has disconnected.
                     }
@@ -82,13 +83,13 @@ record DashboardCommandHandler(Lines commandRunner, PluginPanels panels, MemoryB
     }
 
     /** Returns the digest of the output. */
-    private String run(List<String> command, DashboardUser user, byte[] input, OutputStream response)
+    private String run(List<String> command, DashboardUser user, byte[] input, OutputStream response, String version)
             throws IOException, InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException("the user has canceled the command");
         }
         CommandOutput output = new CommandOutput(response);
-        return output.finish(commandRunner.run(command, output.visitor(user, input)));
+        return output.finish(commandRunner.run(command, output.visitor(user, input)), version);
     }
 
     /** A stalled connection can deliver a request long after the user has canceled the action. */

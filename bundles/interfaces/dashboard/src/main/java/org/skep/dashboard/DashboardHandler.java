@@ -80,7 +80,7 @@ public final class DashboardHandler {
         this.control = control;
         this.budget = budget;
         this.panels = panels;
-        commands = new DashboardCommandHandler(commandRunner, panels, budget);
+        commands = new DashboardCommandHandler(commandRunner, panels, budget, new StoredVersion(control));
         consoles = new ConsoleSessions(commandRunner);
     }
 

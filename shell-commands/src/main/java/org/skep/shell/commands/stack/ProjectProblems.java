@@ -32,7 +32,9 @@ public final class ProjectProblems {
             String image = service.spec().getTask().getContainer().getImage();
             if (service.build().isPresent() && !SwarmImageName.hasHost(image)) {
                 session.err()
-                        .println("warning: services." + name + ": without --build, the nodes need the image " + image);
+                        .println("warning: services." + name + ": without --build, the nodes need the image " + image
+                                + "; to build the image, run \"skep stack deploy --build " + project.name()
+                                + "\" in the project's directory");
             }
         });
         session.err().flush();

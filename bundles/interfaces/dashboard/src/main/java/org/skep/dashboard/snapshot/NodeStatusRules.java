@@ -1,5 +1,7 @@
 package org.skep.dashboard.snapshot;
 
+import org.skep.protocol.NodeSpec;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,13 +31,12 @@ record NodeStatusRules(Node node, Supplier<Optional<DrainState>> drain) {
     Status status() {
         NodeStatus status = node.getStatus();
         if (status.getState() != NodeStatus.State.READY) {
-            return new Status(
-                    Kind.BAD,
-                    Status.capitalized(status.getState()),
-                    Stream.of(status.getMessage())
-                            .filter(text -> !text.isEmpty())
-                            .toList(),
-                    "check the host, its network and skepd");
+            List<String> details = new ArrayList<>(List.of(status.getMessage()));
+            details.removeIf(String::isEmpty);
+            if (node.getSpec().getAvailability() == NodeSpec.Availability.DRAIN) {
+                drain.get().ifPresent(state -> details.addAll(state.describeLeftData(Names.of(node))));
+            }
+            return new Status(Kind.BAD, Status.capitalized(status.getState()), details, "check the host, its network and skepd");
         }
         Status availability =
                 switch (node.getSpec().getAvailability()) {
@@ -87,10 +88,10 @@ record NodeStatusRules(Node node, Supplier<Optional<DrainState>> drain) {
                 : new Status(Kind.MOVING, "Draining", details, "");
     }
 
-    private static String describeTasks(List<Task> tasks) {
+    private String describeTasks(List<Task> tasks) {
         return tasks.size() + (tasks.size() == 1 ? " task is" : " tasks are") + " still on the node: "
                 + tasks.stream()
-                        .map(TaskNames::of)
+                        .map(task -> TaskNames.of(task).replace(node.getId(), Names.of(node)))
                         .sorted()
                         .limit(MAX_LISTED_TASKS)
                         .collect(Collectors.joining(", "))

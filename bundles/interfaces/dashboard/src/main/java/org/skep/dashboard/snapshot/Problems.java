@@ -75,7 +75,7 @@ public final class Problems {
         String summary =
                 switch (status.text("label")) {
                     case "Crash loop" -> "is in a crash loop";
-                    case "Drain blocked" -> "cannot be drained";
+                    case "Drain blocked" -> "is blocked";
                     case "Failed" -> "has failed";
                     default -> "is " + status.text("label").toLowerCase(Locale.ROOT);
                 };
