@@ -1,6 +1,5 @@
 package org.skep.itests.cluster;
 
-import java.util.function.Consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.api.testing.Requirement.CHROMIUM;
 import static org.skep.api.testing.Requirement.FAKETIME;
@@ -13,9 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -270,7 +271,8 @@ class DashboardIT {
         page.clickElement("dialog button.main");
 
         page.awaitTextIn("dialog", "the swarm has changed");
-        assertThat(inspect("hidden_app", "json .Spec.TaskTemplate.ContainerSpec.Env")).contains("PW=three");
+        assertThat(inspect("hidden_app", "json .Spec.TaskTemplate.ContainerSpec.Env"))
+                .contains("PW=three");
     }
 
     @Test
@@ -490,10 +492,13 @@ class DashboardIT {
         manager.skepd().freeze();
         try {
             page.type("5\n");
-            page.awaitTextIn("dialog", "Working", "Connection lost");
+            page.awaitTextIn("dialog", "Working");
+            Instant deadline = Instant.now().plusSeconds(5);
+            page.awaitTextIn("dialog", "Connection lost");
             page.click("Cancel");
             page.awaitTextIn(BADGE, "Unknown");
             page.saveScreenshots("connection-lost");
+            eventually("the request's deadline has passed", () -> Instant.now().isAfter(deadline));
         } finally {
             manager.skepd().thaw();
         }

@@ -1,15 +1,15 @@
 package org.skep.dashboard;
 
-import java.util.stream.Collectors;
-import org.skep.control.Control;
-import org.skep.http.Exchange;
-import java.util.HexFormat;
-import org.skep.control.access.Principal;
-import org.skep.protocol.Service;
-import org.skep.api.util.Sha256;
-import org.skep.api.SkepException;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.skep.api.SkepException;
+import org.skep.api.util.Sha256;
+import org.skep.control.Control;
+import org.skep.control.access.Principal;
+import org.skep.http.Exchange;
+import org.skep.protocol.Service;
 
 /**
  * Identifies the stored revisions of the service or stack that an action changes. The text of a preview is not
@@ -36,7 +36,9 @@ record StoredVersion(Control control) {
 
     private String describeStack(String stack) {
         return Stream.concat(
-                        control.services().ofStack(stack).stream().map(StoredVersion::describe).sorted(),
+                        control.services().ofStack(stack).stream()
+                                .map(StoredVersion::describe)
+                                .sorted(),
                         control.stacks().history(stack).stream().map(revision -> String.valueOf(revision.getNumber())))
                 .collect(Collectors.joining(","));
     }

@@ -27,8 +27,9 @@ record ProjectFiles(String directory, Optional<byte[]> stdinComposeFile, Sources
 
     private static final String STDIN = "-";
     private static final int MAX_STDIN_SIZE = 8 << 20;
-    private static final String SEND_PROJECT = "run \"skep stack deploy\" or \"skep compose\" in the project's directory, or"
-            + " pipe \"tar c .\" into the command and use - as the file";
+    private static final String SEND_PROJECT =
+            "run \"skep stack deploy\" or \"skep compose\" in the project's directory, or"
+                    + " pipe \"tar c .\" into the command and use - as the file";
 
     /** Reads from a directory, which may be relative to the local client's working directory. */
     static ProjectFiles of(Session session, String directory) {

@@ -1,7 +1,5 @@
 package org.skep.dashboard.snapshot;
 
-import org.skep.protocol.NodeSpec;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +13,7 @@ import org.skep.dashboard.snapshot.Status.Kind;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeDescription;
+import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
@@ -36,7 +35,8 @@ record NodeStatusRules(Node node, Supplier<Optional<DrainState>> drain) {
             if (node.getSpec().getAvailability() == NodeSpec.Availability.DRAIN) {
                 drain.get().ifPresent(state -> details.addAll(state.describeLeftData(Names.of(node))));
             }
-            return new Status(Kind.BAD, Status.capitalized(status.getState()), details, "check the host, its network and skepd");
+            return new Status(
+                    Kind.BAD, Status.capitalized(status.getState()), details, "check the host, its network and skepd");
         }
         Status availability =
                 switch (node.getSpec().getAvailability()) {
