@@ -8,6 +8,7 @@ import { capitalize, pluralize, stripDigest } from '../format.js';
 import { portLinks } from '../ports.js';
 import { revisionList, rollbackButton, rollbackCommands } from '../revisions.js';
 import { sectionList, sectionsOf } from '../sections.js';
+import { live } from '../state.js';
 
 const TABS = { '': 'Overview', logs: 'Logs', history: 'History', settings: 'Inspect' };
 
@@ -37,7 +38,10 @@ export function serviceDetail({ services, networks }, [name, tab = '']) {
 }
 
 /** The preview of an action without a dry run, which binds the action to the revision that the user has seen. */
-const currentRevision = it => () => quote('service', 'inspect', '--format', 'Current revision: {{.Revision}}, image {{index (split .Spec.TaskTemplate.ContainerSpec.Image "@") 0}}', it.id);
+const currentRevision = ({ name }) => ({
+  subject: () => ({ service: name }),
+  preview: () => quote('service', 'inspect', '--format', 'Current revision: {{.Revision}}, image {{index (split .Spec.TaskTemplate.ContainerSpec.Image "@") 0}}', name),
+});
 
 const canaryNotice = (it, problem) =>
   h('div', { key: 'canaries', class: `notice ${problem ? 'bad' : it.status.kind}` },
@@ -46,10 +50,16 @@ const canaryNotice = (it, problem) =>
     h('div', { class: 'buttons' },
       it.promotable && commandButton('Promote', {
         title: `Replace all old tasks of ${it.name}?`,
-        preview: currentRevision(it),
+        ...currentRevision(it),
         line: () => quote('service', 'promote', '--detach', it.name),
       }),
-      commandButton('Abort', { title: `Stop the canaries of ${it.name}, and keep the old tasks?`, ...rollbackCommands('service', it.name) })));
+      commandButton('Abort', {
+        title: `Abort the update of ${it.name}?`,
+        fields: () => h('p', null, live.services.find(({ id }) => id === it.id)?.canaries
+          ? 'The canaries stop, and the old tasks keep running.'
+          : 'The service has no canaries any more, so this command rolls back its current revision.'),
+        ...rollbackCommands('service', it.name),
+      })));
 
 function actionButtons(it) {
   const image = stripDigest(it.image);
@@ -57,7 +67,7 @@ function actionButtons(it) {
     it.mode === 'replicated' && commandButton('Scale', {
       title: `Scale ${it.name}`,
       fields: () => formField('Replicas', 'replicas', { type: 'number', min: 0, max: 100000, value: it.replicas, required: true }),
-      preview: currentRevision(it),
+      ...currentRevision(it),
       line: ({ replicas = it.replicas }) => quote('service', 'scale', '--detach', `${it.name}=${replicas}`),
     }),
     commandButton('Update', {
@@ -67,7 +77,7 @@ function actionButtons(it) {
         formField('Set an environment variable', 'env', { placeholder: 'NAME=value' }),
         flagsField('service update', '--limit-memory 512M --env-add "GREETING=hello world"'),
       ],
-      preview: currentRevision(it),
+      ...currentRevision(it),
       line: ({ image: newImage = '', env = '', flags = '' }) => {
         const imageFlag = newImage.trim() && newImage.trim() !== image ? ['--image', newImage.trim()] : [];
         return `${quote('service', 'update', '--detach', it.name, ...imageFlag, ...(env ? ['--env-add', env] : []))} ${flags}`.trim();
@@ -77,7 +87,7 @@ function actionButtons(it) {
     commandButton('Restart', {
       title: `Restart all tasks of ${it.name}?`,
       fields: () => h('p', null, 'The tasks are replaced in a rolling update that follows the update settings of the service.'),
-      preview: currentRevision(it),
+      ...currentRevision(it),
       line: () => quote('service', 'update', '--detach', '--force', it.name),
     }),
   ];

@@ -292,6 +292,21 @@ class DashboardIT {
     }
 
     @Test
+    void abortAsksAgainAfterAPromotion() {
+        skep(CREATE + "app --update-canary 1 app:v1 sleep 600");
+        skep("service update --quiet --no-resolve-image --image app:v2 app");
+        page.navigate("/services/app");
+        page.click("Abort");
+        page.awaitTextIn("dialog", "app:v2 -> app:v1");
+        skep("service promote app");
+
+        page.clickElement("dialog button.main");
+
+        page.awaitTextIn("dialog", "the swarm has changed", "no canaries any more");
+        assertThat(inspect("app", ".Spec.TaskTemplate.ContainerSpec.Image")).isEqualTo("app:v2");
+    }
+
+    @Test
     void deploysAndRollsBackAStack() throws IOException {
         String file = """
                 services:

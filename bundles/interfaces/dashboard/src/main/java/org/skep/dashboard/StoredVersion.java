@@ -9,6 +9,7 @@ import org.skep.api.util.Sha256;
 import org.skep.control.Control;
 import org.skep.control.access.Principal;
 import org.skep.http.Exchange;
+import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Service;
 
 /**
@@ -43,7 +44,9 @@ record StoredVersion(Control control) {
                 .collect(Collectors.joining(","));
     }
 
+    /** A promotion adds no revision, but changes what a rollback does. */
     private static String describe(Service service) {
-        return service.getId() + "@" + service.getRevision();
+        return service.getId() + "@" + service.getRevision()
+                + (CheckedUpdates.isUnpromoted(service) ? " canaries" : "");
     }
 }
