@@ -462,7 +462,7 @@ class DashboardIT {
             assertFits(tab.getKey(), width);
         }
         page.navigate("/services/web");
-        page.awaitText("Resource usage", "Revision 1", "No mount holds data");
+        page.awaitText("Resource usage", "Revision " + inspect("web", ".Revision") + " by", "No mount holds data");
         page.awaitElement(".chart canvas");
         assertFits("service", width);
     }
