@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchKey;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class DeployDirectory {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeployDirectory.class);
-    private static final String LOCATION_PREFIX = "deploy:";
+    static final String LOCATION_PREFIX = "deploy:";
 
     /**
      * The directory is scanned only after no change has occurred for this long, so that a file is not read while it is
@@ -64,11 +65,8 @@ public final class DeployDirectory {
         directory = config.stateDir().resolve("deploy");
         Files.createDirectories(directory);
         watch = directory.getFileSystem().newWatchService();
-        directory.register(
-                watch,
-                StandardWatchEventKinds.ENTRY_CREATE,
-                StandardWatchEventKinds.ENTRY_MODIFY,
-                StandardWatchEventKinds.ENTRY_DELETE);
+        // A watch stays with its directory, which users may replace.
+        config.stateDir().register(watch, StandardWatchEventKinds.ENTRY_CREATE, StandardWatchEventKinds.ENTRY_DELETE);
         thread = new Thread(this::run, "deploy");
         thread.setDaemon(true);
         thread.start();
@@ -110,6 +108,15 @@ public final class DeployDirectory {
         try {
             adoptInstalled();
             while (!Thread.currentThread().isInterrupted()) {
+                try {
+                    directory.register(
+                            watch,
+                            StandardWatchEventKinds.ENTRY_CREATE,
+                            StandardWatchEventKinds.ENTRY_MODIFY,
+                            StandardWatchEventKinds.ENTRY_DELETE);
+                } catch (NoSuchFileException | NotDirectoryException e) {
+                    LOG.info("The directory {} is missing", directory);
+                }
                 scan();
                 awaitChanges();
             }
@@ -121,12 +128,26 @@ public final class DeployDirectory {
     }
 
     private void awaitChanges() throws InterruptedException {
-        WatchKey key = watch.take();
-        while (key != null) {
-            key.pollEvents();
-            key.reset();
-            key = watch.poll(DEBOUNCE_MILLIS, TimeUnit.MILLISECONDS);
+        while (!hasChanged(watch.take())) {
+            // Another entry of the state directory has changed.
         }
+        boolean changed = true;
+        while (changed) {
+            Thread.sleep(DEBOUNCE_MILLIS);
+            changed = false;
+            for (WatchKey key = watch.poll(); key != null; key = watch.poll()) {
+                changed |= hasChanged(key);
+            }
+        }
+    }
+
+    private boolean hasChanged(WatchKey key) {
+        boolean changed = key.pollEvents().stream()
+                .anyMatch(event -> key.watchable().equals(directory)
+                        || event.context() == null
+                        || event.context().equals(directory.getFileName()));
+        key.reset();
+        return changed;
     }
 
     /**
@@ -220,6 +241,8 @@ public final class DeployDirectory {
                     .filter(Files::isRegularFile)
                     .sorted()
                     .toList();
+        } catch (NoSuchFileException | NotDirectoryException e) {
+            return List.of();
         }
     }
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
+import org.skep.api.file.DirectoryTree;
 
 class DeployDirectoryTest {
 
@@ -42,6 +43,24 @@ class DeployDirectoryTest {
 
         Files.delete(stateDir.resolve("deploy/a.jar"));
         eventually("the deploy directory is scanned", () -> framework.bundle("a") == null);
+    }
+
+    @Test
+    void watchesADirectoryThatWasReplaced() throws Exception {
+        Path directory = stateDir.resolve("deploy");
+        put("a.jar", TestJar.of("a", "1.0.0"));
+        eventually("the first directory is scanned", () -> active("a", "1.0.0"));
+
+        Files.move(directory, stateDir.resolve("old"));
+        eventually("the bundle is uninstalled with its directory", () -> framework.bundle("a") == null);
+        Files.createDirectory(directory);
+        put("b.jar", TestJar.of("b", "1.0.0"));
+        eventually("the second directory is scanned", () -> active("b", "1.0.0"));
+
+        DirectoryTree.delete(directory);
+        Files.createDirectory(directory);
+        put("c.jar", TestJar.of("c", "1.0.0"));
+        eventually("the third directory is scanned", () -> active("c", "1.0.0"));
     }
 
     @Test
