@@ -130,7 +130,9 @@ final class HelpTexts {
         for (int i = 0; i < parameters.length; i++) {
             if (parameters[i].getName().equals(SERVICE_OPTIONS_TYPE)) {
                 arguments[i] = Proxy.newProxyInstance(
-                        parameters[i].getClassLoader(), new Class<?>[] {parameters[i]}, (self, method, any) -> options);
+                        parameters[i].getClassLoader(),
+                        new Class<?>[] {parameters[i]},
+                        (self, method, any) -> method.getName().equals("all") ? options : List.of());
             }
         }
         return constructor.newInstance(arguments);

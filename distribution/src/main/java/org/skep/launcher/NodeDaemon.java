@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -23,6 +24,7 @@ import org.skep.api.node.NodeConfig;
 import org.skep.api.node.RebootCommand;
 import org.skep.api.node.SkepVersions;
 import org.skep.api.runtime.NodeRuntime;
+import org.skep.daemon.DisabledBundles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -108,7 +110,7 @@ final class NodeDaemon implements Daemon {
                                 stop(framework);
                             },
                             "stop"));
-            framework.start();
+            framework.start(disabledBundles());
             reportReady(framework);
             cdsUpdater.start();
             if (!framework.awaitStop(TRIAL_PERIOD.toMillis())) {
@@ -124,10 +126,16 @@ final class NodeDaemon implements Daemon {
         }
     }
 
+    private Set<String> disabledBundles() {
+        return DisabledBundles.of(config).read().keySet();
+    }
+
     private void reportReady(OsgiRuntime framework) throws InterruptedException {
         await(PLUGIN_TIMEOUT, () -> Optional.of(framework).filter(runtime -> !runtime.hasPendingPlugins()));
         for (Bundle bundle : framework.inactiveBundles()) {
-            LOG.warn("Bundle {} is not active", bundle.getSymbolicName());
+            if (!disabledBundles().contains(String.valueOf(bundle.getSymbolicName()))) {
+                LOG.warn("Bundle {} is not active", bundle.getSymbolicName());
+            }
         }
         Optional<String> address = await(LISTEN_TIMEOUT, () -> shellAddress);
         if (address.isEmpty()) {

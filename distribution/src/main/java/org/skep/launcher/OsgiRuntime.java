@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.felix.framework.Felix;
 import org.apache.felix.framework.util.FelixConstants;
@@ -18,6 +19,7 @@ import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.ServiceReference;
+import org.osgi.framework.hooks.resolver.ResolverHookFactory;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
 import org.osgi.framework.wiring.BundleRevision;
@@ -71,6 +73,9 @@ final class OsgiRuntime {
     private static OsgiRuntime open(Distribution distribution, BundleCache cache) throws BundleException {
         Felix framework = new Felix(properties(distribution, cache));
         framework.init();
+        framework
+                .getBundleContext()
+                .registerService(ResolverHookFactory.class, triggers -> new PluginIsolation(), null);
         // Plug-ins start after Skep's own bundles.
         framework.adapt(FrameworkStartLevel.class).setInitialBundleStartLevel(distribution.highestStartLevel());
         return new OsgiRuntime(distribution, framework);
@@ -177,8 +182,19 @@ final class OsgiRuntime {
         framework.getBundleContext().registerService(type, service, null);
     }
 
-    /** Starts the bundles by start level. A bundle that fails is logged, and the others still start. */
-    void start() throws BundleException, IOException {
+    /**
+     * Starts the bundles by start level. A bundle that fails is logged, and the others still start.
+     *
+     * @param disabled the symbolic names of the bundles that stay stopped
+     */
+    void start(Set<String> disabled) throws BundleException, IOException {
+        for (Bundle bundle : context().getBundles()) {
+            if (disabled.contains(String.valueOf(bundle.getSymbolicName())) && !isFragment(bundle)) {
+                bundle.stop();
+                Files.deleteIfExists(
+                        bundle.getDataFile(SwarmBundles.START_PENDING).toPath());
+            }
+        }
         // The framework starts all bundles on one thread, which a plug-in could block. PluginStarter starts those.
         for (Bundle plugin : plugins()) {
             if (plugin.adapt(BundleStartLevel.class).isPersistentlyStarted()) {
@@ -200,8 +216,8 @@ final class OsgiRuntime {
 
     private List<Bundle> plugins() {
         return Stream.of(context().getBundles())
-                .filter(bundle -> bundle.getLocation().matches("(plugin|deploy):.*")
-                        && bundle.getHeaders().get(Constants.FRAGMENT_HOST) == null)
+                .filter(bundle ->
+                        PluginIsolation.isPlugin(bundle) && bundle.getHeaders().get(Constants.FRAGMENT_HOST) == null)
                 .toList();
     }
 

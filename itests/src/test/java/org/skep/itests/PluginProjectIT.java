@@ -81,6 +81,44 @@ class PluginProjectIT {
     }
 
     @Test
+    void embedsAJdbcDriverAsTheManualShows() throws IOException {
+        String manual = Files.readString(Distribution.sources().resolve("docs/guides/write-a-plugin.md"));
+        String recipe = manual.substring(manual.indexOf("## Embed a library"));
+        skepInDirectory("plugin", "new", "command", "report").expectSuccess();
+        Path project = directory.resolve("report");
+        replace(project.resolve("pom.xml"), "</dependencies>", codeBlock(recipe, "xml") + "</dependencies>");
+        Files.writeString(project.resolve("bnd.bnd"), codeBlock(recipe, "properties"));
+        Path command = project.resolve("src/main/java/org/example/command/HelloCommand.java");
+        replace(
+                command,
+                "import org.skep.api.command.Session;",
+                "import org.skep.api.command.Session; import java.sql.*; import java.util.*;");
+        replace(
+                command,
+                "return Outcome.text(",
+                "String url = \"jdbc:h2:mem:\"; try {" + codeBlock(recipe, "java")
+                        + "} catch (SQLException e) { throw new IllegalStateException(e); } return Outcome.text(");
+
+        build(List.of("report"), "-DskipTests");
+
+        node.skep(
+                        "bundle",
+                        "install",
+                        project.resolve("target/org.example.report-1.0.0.jar").toString())
+                .expectSuccess();
+        assertThat(node.skep("report", "hello").expectSuccess()).startsWith("H2");
+    }
+
+    private static String codeBlock(String markdown, String language) {
+        return markdown.split("```" + language + "\n", 2)[1].split("```", 2)[0];
+    }
+
+    private static void replace(Path file, String text, String replacement) throws IOException {
+        assertThat(file).content().containsOnlyOnce(text);
+        Files.writeString(file, Files.readString(file).replace(text, replacement));
+    }
+
+    @Test
     @Requires(Requirement.SSH)
     void sendsTheProjectAsAnArchiveOverSsh() {
         assertThat(node.ssh("plugin", "new", "volume", "remote").expect(1).err())

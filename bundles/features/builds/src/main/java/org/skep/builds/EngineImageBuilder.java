@@ -74,7 +74,7 @@ public final class EngineImageBuilder implements ImageBuilder {
             throw SkepException.state(
                     "NO_IMAGE_STORE",
                     "cannot build images: this manager's image store is not running",
-                    "see \"bundle diag\"");
+                    "run \"plugin enable images\", or see \"bundle diag\"");
         }
         ProjectEngine engine = new ProjectEngine(engines.get(0), Optional.of(control.images()), session);
         StoredImages images = new StoredImages(control.images(), pushers.get(0), engine);

@@ -63,6 +63,9 @@ public final class FeatureLevel {
     /** The first level at which nodes delete archived logs on request. */
     public static final int LOG_DELETION = 5;
 
+    /** The first level at which nodes stop disabled plug-ins. */
+    public static final int DISABLED_PLUGINS = 5;
+
     private FeatureLevel() {}
 
     /** Returns the lowest level of the managers among these nodes, but at most {@link #KNOWN}. */

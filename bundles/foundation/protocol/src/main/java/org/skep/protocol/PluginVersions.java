@@ -60,6 +60,13 @@ public final class PluginVersions {
                 .findFirst();
     }
 
+    /** Returns the node's report that the bundle is disabled there. */
+    public static Optional<HostPlugin> disabledReport(String bundle, Node node) {
+        return node.getDescription().getPluginsList().stream()
+                .filter(reported -> reported.getDisabled() && reported.getId().equals(bundle))
+                .findFirst();
+    }
+
     /** Returns the versions whose jars the managers must keep. */
     public static List<PluginVersion> retained(SwarmPlugin plugin) {
         List<PluginVersion> versions = new ArrayList<>(List.of(current(plugin)));

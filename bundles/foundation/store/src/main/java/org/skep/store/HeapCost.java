@@ -89,7 +89,7 @@ public final class HeapCost {
             return OBJECT
                     + ofBytes(cluster.getAccess())
                     + cluster.getMigrationJournal().size()
-                    + cluster.getPluginsList().stream()
+                    + Stream.concat(cluster.getPluginsList().stream(), cluster.getDisabledPluginsList().stream())
                             .mapToLong(plugin -> OBJECT + ofBytes(plugin))
                             .sum();
         } else if (object instanceof Secret secret) {

@@ -11,6 +11,7 @@ import org.skep.protocol.control.ListRequest;
 import org.skep.protocol.extension.ExtensionStatus;
 import org.skep.protocol.file.FileReference;
 import org.skep.protocol.plugin.PluginList;
+import org.skep.protocol.plugin.PluginState;
 import org.skep.protocol.plugin.SwarmPlugin;
 
 /**
@@ -30,6 +31,12 @@ public record SwarmPlugins(
     /** Returns the plug-ins in order of installation. */
     public List<SwarmPlugin> list() {
         return api.call(leader -> leader.listPlugins(ListRequest.getDefaultInstance()))
+                .getPluginsList();
+    }
+
+    /** Returns the built-in and the installed plug-ins, with their users. */
+    public List<PluginState> states() {
+        return api.call(leader -> leader.listPluginStates(ListRequest.getDefaultInstance()))
                 .getPluginsList();
     }
 

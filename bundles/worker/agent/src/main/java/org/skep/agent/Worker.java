@@ -351,8 +351,8 @@ final class Worker implements ManagerSession.Events {
             userAccessCopy.update(message.getAccess());
         }
         if (message.hasPlugins()) {
-            currentSession.ifPresent(manager ->
-                    plugins.setDesired(message.getPlugins().getPluginsList(), manager, this::updateDescription));
+            currentSession.ifPresent(
+                    manager -> plugins.setDesired(message.getPlugins(), manager, this::updateDescription));
         }
         if (message.hasNextVersion()) {
             currentSession.ifPresent(

@@ -27,6 +27,17 @@ class WorkerPluginsTest extends WorkerTestBase {
     private final Bundles bundles = new Bundles();
 
     private static final class Bundles implements SwarmBundles {
+
+        @Override
+        public Map<String, String> disable(Map<String, String> names) {
+            return Map.of();
+        }
+
+        @Override
+        public Map<String, String> enableExcept(Set<String> bundles) {
+            return Map.of();
+        }
+
         final Map<String, State> present = new ConcurrentHashMap<>();
         final Semaphore start = new Semaphore(1);
         volatile String refusal = "";

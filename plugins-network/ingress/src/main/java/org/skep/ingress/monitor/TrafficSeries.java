@@ -8,6 +8,7 @@ import java.util.Map;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.monitor.History;
 import org.skep.api.monitor.SeriesKey;
 import org.skep.api.monitor.SeriesSource;
@@ -26,10 +27,14 @@ public final class TrafficSeries implements SeriesSource {
 
     private final Swarm swarm;
     private final NodeQueries queries;
-    private final History history;
+    private final List<History> history;
 
+    /** @param history optional, so that the plug-in {@code history} can be disabled */
     @Activate
-    public TrafficSeries(@Reference Swarm swarm, @Reference NodeQueries queries, @Reference History history) {
+    public TrafficSeries(
+            @Reference Swarm swarm,
+            @Reference NodeQueries queries,
+            @Reference(policyOption = ReferencePolicyOption.GREEDY) List<History> history) {
         this.swarm = swarm;
         this.queries = queries;
         this.history = history;
@@ -52,7 +57,9 @@ public final class TrafficSeries implements SeriesSource {
         routes.forEach((series, addresses) -> {
             SwarmTraffic.Sum sum = traffic.of(addresses);
             // A route that has never had a request takes no room in the history.
-            if (sum.rate() > 0 || history.keys(series.kind(), series.subject()).contains(series.requests())) {
+            if (sum.rate() > 0
+                    || history.stream().anyMatch(recorded -> recorded.keys(series.kind(), series.subject())
+                            .contains(series.requests()))) {
                 samples.put(series.requests(), sum.rate());
                 samples.put(series.errors(), sum.counts().errorPercent());
                 samples.put(series.latency(), sum.counts().p95Seconds());

@@ -41,6 +41,7 @@ import org.skep.api.network.SwarmNetworks;
 import org.skep.api.node.Departure;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmMembership;
+import org.skep.api.swarm.DisableListener;
 import org.skep.api.swarm.NodeResources;
 import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
@@ -63,9 +64,9 @@ import org.slf4j.LoggerFactory;
  * stays unchanged after a restart until a manager has sent the current state. One thread does all the work.
  */
 @Component(
-        service = {HostNetworking.class, Departure.class, DashboardRoute.class},
+        service = {HostNetworking.class, Departure.class, DisableListener.class, DashboardRoute.class},
         immediate = true)
-public final class ProxyManager implements HostNetworking, Departure, DashboardRoute {
+public final class ProxyManager implements HostNetworking, Departure, DisableListener, DashboardRoute {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProxyManager.class);
 
@@ -187,6 +188,11 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
             thread.shutdownNow();
         }
         logins.close();
+    }
+
+    @Override
+    public void beforeDisable() throws InterruptedException {
+        depart();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.skep.shell.commands.plugin;
 
+import java.util.Comparator;
 import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -15,10 +16,12 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Node;
+import org.skep.protocol.plugin.PluginState;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.shell.commands.listing.TableText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code plugin ls}: lists the swarm's plug-ins, with the number of nodes on which each runs. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
@@ -32,6 +35,11 @@ public final class PluginLs implements ShellCommand {
     @Mixin
     private ListOptions options = new ListOptions();
 
+    @Option(
+            names = {"-a", "--all"},
+            description = "Also list the built-in plugins, with the state and the users of each plugin")
+    private boolean all;
+
     private final Control control;
 
     @Activate
@@ -41,22 +49,44 @@ public final class PluginLs implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
+        if (all) {
+            return listAll();
+        }
         List<Node> nodes = control.nodes().list();
         boolean noTrunc = options.noTrunc();
         List<Column<SwarmPlugin>> columns = List.of(
                 Column.of("ID", "ID", plugin -> TableText.shortId(plugin.getId(), noTrunc)),
                 Column.of("NAME", "Name", SwarmPlugin::getName),
                 Column.of("VERSION", "Version", SwarmPlugin::getVersion),
-                Column.of(
-                        "DESCRIPTION",
-                        "Description",
-                        plugin -> noTrunc
-                                ? plugin.getDescription()
-                                : TableText.truncate(plugin.getDescription(), DESCRIPTION_WIDTH)),
+                Column.of("DESCRIPTION", "Description", plugin -> shorten(plugin.getDescription())),
                 Column.of(
                         "NODES",
                         "Nodes",
                         plugin -> PluginNodeStatus.formatRunningCount(PluginNodeStatus.of(plugin, nodes))));
         return Outcome.table(columns, control.plugins().list(), options);
+    }
+
+    private Outcome listAll() {
+        List<Column<PluginState>> columns = List.of(
+                Column.of("NAME", "Name", PluginState::getName),
+                Column.of("TYPE", "Type", plugin -> plugin.getId().isEmpty() ? "built-in" : "installed"),
+                Column.of(
+                        "STATE",
+                        "State",
+                        plugin -> TableText.capitalize(plugin.getState().name())),
+                Column.of("DESCRIPTION", "Description", plugin -> shorten(plugin.getDescription())),
+                Column.of("USED BY", "UsedBy", plugin -> shorten(String.join(", ", plugin.getUsersList()))),
+                Column.hidden("VERSION", "Version", PluginState::getVersion),
+                Column.hidden("BUNDLE", "Bundle", PluginState::getBundle));
+        return Outcome.table(
+                columns,
+                control.plugins().states().stream()
+                        .sorted(Comparator.comparing(PluginState::getName))
+                        .toList(),
+                options);
+    }
+
+    private String shorten(String text) {
+        return options.noTrunc() ? text : TableText.truncate(text, DESCRIPTION_WIDTH);
     }
 }

@@ -21,6 +21,7 @@ record PluginNodeStatus(Node node, State state, String problem) {
         /** The node is installing or restarting the plug-in. */
         PENDING,
         FAILED,
+        DISABLED,
         /** The node is down. */
         DOWN
     }
@@ -38,9 +39,11 @@ record PluginNodeStatus(Node node, State state, String problem) {
         if (node.getStatus().getState() == NodeStatus.State.DOWN) {
             return new PluginNodeStatus(node, State.DOWN, "the node is down");
         }
+        State working =
+                PluginVersions.disabledReport(plugin.getBundle(), node).isPresent() ? State.DISABLED : State.RUNNING;
         return PluginVersions.report(plugin, node)
                 .map(HostPlugin::getProblem)
-                .map(problem -> new PluginNodeStatus(node, problem.isEmpty() ? State.RUNNING : State.FAILED, problem))
+                .map(problem -> new PluginNodeStatus(node, problem.isEmpty() ? working : State.FAILED, problem))
                 .orElseGet(
                         () -> new PluginNodeStatus(node, State.PENDING, "the node has not reported this version yet"));
     }

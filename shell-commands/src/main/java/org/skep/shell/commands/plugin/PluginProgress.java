@@ -91,6 +91,9 @@ record PluginProgress(Control control, Session session, SwarmPlugin started, Opt
         }
         String summary = plugin.getName() + " " + plugin.getVersion() + " runs on "
                 + PluginNodeStatus.formatRunningCount(last.statuses()).replace("/", " of ") + " nodes";
+        if (last.statuses().stream().anyMatch(status -> status.state() == State.DISABLED)) {
+            summary += ", because it is disabled";
+        }
         String problems = problems(last);
         if (plugin.getUpdate().getState() == PluginUpdateStatus.State.ROLLED_BACK
                 && started.getUpdate().getState() != PluginUpdateStatus.State.ROLLED_BACK) {

@@ -10,6 +10,8 @@ import java.util.TreeMap;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.stack.StackSource;
+import org.skep.daemon.DisabledBundles;
+import org.skep.protocol.plugin.DisabledPlugin;
 import org.skep.shell.commands.service.WaitOptions;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -27,9 +29,14 @@ final class SourceFlags {
     private CommandSpec command;
     private List<StackSource> sources = List.of();
     private final List<StackSource> declared = new ArrayList<>();
+    private List<DisabledPlugin> disabled = List.of();
+
+    /** The names of the disabled plug-ins, by flag. */
+    private final Map<String, String> disabledFlags = new TreeMap<>();
 
     /** Adds the flags to the command. Omits a source if one of the source's flags is in use. */
-    void declare(CommandSpec command, List<StackSource> sources) {
+    void declare(CommandSpec command, List<StackSource> sources, List<DisabledPlugin> disabled) {
+        this.disabled = disabled;
         declared.clear();
         this.command = command;
         this.sources = List.copyOf(sources);
@@ -37,6 +44,16 @@ final class SourceFlags {
             if (names(source).stream().noneMatch(command.optionsMap()::containsKey)) {
                 source.flags().forEach(flag -> command.addOption(option(flag)));
                 declared.add(source);
+            }
+        }
+        disabledFlags.clear();
+        for (DisabledPlugin plugin : disabled) {
+            for (String flag : plugin.getDeployFlagsList()) {
+                if (!command.optionsMap().containsKey(flag)) {
+                    command.addOption(option(new StackSource.Flag(
+                            flag, "VALUE", "Requires \"plugin enable " + plugin.getName() + "\"")));
+                    disabledFlags.put(flag, plugin.getName());
+                }
             }
         }
     }
@@ -54,8 +71,8 @@ final class SourceFlags {
         return source.flags().stream().map(StackSource.Flag::name).toList();
     }
 
-    boolean matches(List<StackSource> current) {
-        return sources.equals(List.copyOf(current));
+    boolean matches(List<StackSource> current, List<DisabledPlugin> currentlyDisabled) {
+        return sources.equals(List.copyOf(current)) && disabled.equals(currentlyDisabled);
     }
 
     /** Passes the command to a source, if the user has set a flag of that source. */
@@ -72,6 +89,11 @@ final class SourceFlags {
     /** Returns the source whose flags are set, and throws if these flags conflict with other arguments. */
     Optional<Selection> select(String stack, String directory, WaitOptions wait) {
         ParseResult parsed = command.commandLine().getParseResult();
+        disabledFlags.forEach((flag, plugin) -> {
+            if (parsed.hasMatchedOption(flag)) {
+                throw DisabledBundles.error("cannot use " + flag, plugin);
+            }
+        });
         for (StackSource source : declared) {
             List<String> names = names(source);
             Map<String, String> values = new TreeMap<>();

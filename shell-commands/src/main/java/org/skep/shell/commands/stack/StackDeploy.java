@@ -150,12 +150,12 @@ public final class StackDeploy implements ShellCommand, DynamicFlags, Validatabl
 
     @Spec
     void command(CommandSpec spec) {
-        sourceFlags.declare(spec, sources);
+        sourceFlags.declare(spec, sources, serviceOptions.disabled());
     }
 
     @Override
     public boolean hasCurrentFlags() {
-        return sourceFlags.matches(sources);
+        return sourceFlags.matches(sources, serviceOptions.disabled());
     }
 
     @Override

@@ -139,4 +139,14 @@ public final class FakePlugins implements SwarmBundles {
     public void bring(String digest, byte[] jar) {
         throw new UnsupportedOperationException();
     }
+
+    @Override
+    public Map<String, String> disable(Map<String, String> names) {
+        throw new UnsupportedOperationException("only the agent disables bundles");
+    }
+
+    @Override
+    public Map<String, String> enableExcept(Set<String> bundles) {
+        throw new UnsupportedOperationException("only the agent enables bundles");
+    }
 }

@@ -36,8 +36,8 @@ public interface History {
         if (history == null) {
             throw SkepException.state(
                     ErrorCodes.BUNDLE_STOPPED,
-                    "cannot read the history: the bundle org.skep.history is stopped",
-                    "start it with \"bundle start org.skep.history\"");
+                    "cannot read the history: the plugin history is disabled, or is stopped on this node",
+                    "run \"plugin enable history\" or \"bundle start org.skep.history\"");
         }
         return history;
     }

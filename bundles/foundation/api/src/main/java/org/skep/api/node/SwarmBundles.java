@@ -94,6 +94,21 @@ public interface SwarmBundles {
         return Set.of();
     }
 
+    /**
+     * Stops these plug-ins, and keeps them stopped after a restart, an installation or an update.
+     *
+     * @param names the names of the plug-ins, by symbolic name
+     * @return the errors, by symbolic name
+     */
+    Map<String, String> disable(Map<String, String> names) throws InterruptedException;
+
+    /**
+     * Starts the disabled plug-ins, except for those with these symbolic names.
+     *
+     * @return the errors of the plug-ins that stay disabled, by symbolic name
+     */
+    Map<String, String> enableExcept(Set<String> bundles) throws InterruptedException;
+
     /** The description in a jar's manifest. */
     record Description(String name, String version, String summary) {}
 

@@ -19,6 +19,8 @@ import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.osgi.service.component.runtime.dto.ReferenceDTO;
 import org.osgi.service.component.runtime.dto.UnsatisfiedReferenceDTO;
+import org.skep.api.node.NodeConfig;
+import org.skep.daemon.DisabledBundles;
 
 /** Explains why a bundle or one of its components is not active. */
 @Component(service = BundleDiagnostics.class)
@@ -29,12 +31,15 @@ public final class BundleDiagnostics {
 
     private final ServiceComponentRuntime components;
     private final BundleRequirements requirements;
+    private final DisabledBundles disabled;
 
     /** The IDs of the bundles whose start has not returned. The framework reports such a bundle as active. */
     private final Set<Long> starting = ConcurrentHashMap.newKeySet();
 
     @Activate
-    public BundleDiagnostics(BundleContext context, @Reference ServiceComponentRuntime components) {
+    public BundleDiagnostics(
+            BundleContext context, @Reference NodeConfig config, @Reference ServiceComponentRuntime components) {
+        disabled = DisabledBundles.of(config);
         this.components = components;
         requirements = new BundleRequirements(context.getBundle(0).adapt(FrameworkWiring.class), bundle -> true);
     }
@@ -69,6 +74,11 @@ public final class BundleDiagnostics {
         return new BundleDrivers(bundle, components.getComponentDescriptionDTOs(bundle));
     }
 
+    /** Returns the name of the plug-in, if the swarm has disabled the bundle. */
+    Optional<String> findDisabled(String bundle) {
+        return Optional.ofNullable(disabled.read().get(bundle));
+    }
+
     void setStarting(Bundle bundle, boolean value) {
         if (value) {
             starting.add(bundle.getBundleId());
@@ -99,6 +109,10 @@ public final class BundleDiagnostics {
         String state = BundleStates.of(bundle);
         if (starting.contains(bundle.getBundleId())) {
             return List.of(bundle.getSymbolicName() + " is still starting");
+        }
+        if (BundleStates.isStopped(bundle)
+                && findDisabled(bundle.getSymbolicName()).isPresent()) {
+            return List.of(bundle.getSymbolicName() + " is disabled");
         }
         if (bundle.getState() == Bundle.INSTALLED) {
             List<String> missing = requirements.missing(bundle);

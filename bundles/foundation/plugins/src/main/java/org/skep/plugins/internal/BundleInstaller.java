@@ -17,6 +17,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.hooks.service.EventListenerHook;
+import org.osgi.framework.hooks.weaving.WeavingHook;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.wiring.FrameworkWiring;
 import org.osgi.service.component.annotations.Activate;
@@ -62,6 +63,7 @@ public final class BundleInstaller {
     private final FrameworkWiring wiring;
     private final BundleDiagnostics diagnostics;
     private volatile BundleTransaction transaction;
+    private Optional<ServiceRegistration<WeavingHook>> weaver = Optional.empty();
 
     @Activate
     public BundleInstaller(BundleContext context, @Reference BundleDiagnostics diagnostics) {
@@ -72,12 +74,14 @@ public final class BundleInstaller {
 
     @Activate
     void startPlugins() {
+        weaver = Optional.of(context.registerService(WeavingHook.class, new ContextLoaderWeaver(), null));
         starter.start();
     }
 
     @Deactivate
     void close() throws InterruptedException {
         starter.close();
+        weaver.ifPresent(ServiceRegistration::unregister);
     }
 
     static boolean isPlugin(Bundle bundle) {
@@ -390,6 +394,11 @@ public final class BundleInstaller {
         PluginStarter.clearPending(bundle);
         tasks.run(bundle.getSymbolicName(), name(bundle) + " failed to stop", timeout, GRACE_PERIOD, bundle::stop);
         return List.of("stopped " + name(bundle));
+    }
+
+    /** Calls the bundle's code, which must not block the caller. */
+    void call(Bundle bundle, String failure, BundleTasks.Step step) {
+        tasks.run(bundle.getSymbolicName(), name(bundle) + " " + failure, STOP_TIMEOUT, GRACE_PERIOD, step);
     }
 
     interface Action<T, E extends Exception> {

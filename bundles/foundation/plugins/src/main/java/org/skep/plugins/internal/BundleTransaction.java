@@ -45,7 +45,7 @@ final class BundleTransaction {
     /** Bundles that other bundles may still be wired to until the next refresh. */
     private final List<Bundle> uninstalled = new ArrayList<>();
 
-    /** The names of the bundles that an admin has stopped, which stay stopped. */
+    /** The names of the bundles that an admin has stopped or disabled, which stay stopped. */
     private final Set<String> stopped = new HashSet<>();
 
     /** Dependents that are about to be stopped, removed or replaced. They must neither delay nor fail the change. */
@@ -66,6 +66,9 @@ final class BundleTransaction {
         this.isObsolete = isObsolete;
         wiring = context.getBundle(0).adapt(FrameworkWiring.class);
         for (Replacement replacement : replacements) {
+            if (diagnostics.findDisabled(replacement.file().name()).isPresent()) {
+                stopped.add(replacement.file().name());
+            }
             replacement.existing().ifPresent(bundle -> {
                 bundles.put(replacement, bundle);
                 if (!bundle.adapt(BundleStartLevel.class).isPersistentlyStarted() && !PluginStarter.isPending(bundle)) {

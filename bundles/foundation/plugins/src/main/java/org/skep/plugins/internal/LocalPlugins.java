@@ -19,6 +19,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmBundles.Drivers;
+import org.skep.daemon.DisabledBundles;
 import org.skep.plugins.BundleChange;
 import org.skep.plugins.BundleInfo;
 import org.skep.plugins.BundleInfo.Origin;
@@ -143,6 +144,9 @@ public final class LocalPlugins implements Plugins {
     @Override
     public BundleChange start(String idOrName, Duration timeout) {
         Bundle bundle = find(idOrName);
+        diagnostics.findDisabled(bundle.getSymbolicName()).ifPresent(plugin -> {
+            throw DisabledBundles.error("cannot start " + bundle.getSymbolicName(), plugin);
+        });
         return new PlannedChange(
                 List.of("start " + bundle.getSymbolicName() + " " + bundle.getVersion()),
                 () -> installer.start(bundle, timeout));

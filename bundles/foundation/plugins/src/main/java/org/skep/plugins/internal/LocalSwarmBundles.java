@@ -18,18 +18,22 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
+import org.skep.api.node.Departure;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmBundles;
+import org.skep.daemon.DisabledBundles;
 import org.skep.plugins.Plugins;
 
 /** Installs swarm plug-ins in the local framework, with the same checks as {@code bundle install}. */
-@Component
-public final class LocalSwarmBundles implements SwarmBundles {
+// The ranking delays the departure until the agent has removed the swarm's plug-ins.
+@Component(property = "service.ranking:Integer=2000")
+public final class LocalSwarmBundles implements SwarmBundles, Departure {
 
     private final BundleInstaller installer;
     private final BundlePlanner planner;
     private final BundleDiagnostics diagnostics;
     private final PluginFiles files;
+    private final PluginSwitch pluginSwitch;
 
     /**
      * Failed updates by symbolic name. Each attempt stops the running version of the plug-in, so a failed update is
@@ -50,6 +54,7 @@ public final class LocalSwarmBundles implements SwarmBundles {
         planner = new BundlePlanner(context, installer);
         this.diagnostics = diagnostics;
         files = new PluginFiles(config.stateDir());
+        pluginSwitch = new PluginSwitch(context, installer, DisabledBundles.of(config));
     }
 
     /** Checks that the jar can be installed as a swarm plug-in, without installing it. */
@@ -242,5 +247,20 @@ public final class LocalSwarmBundles implements SwarmBundles {
             files.delete(name);
             failedUpdates.clear();
         }
+    }
+
+    @Override
+    public Map<String, String> disable(Map<String, String> names) throws InterruptedException {
+        return pluginSwitch.disable(names);
+    }
+
+    @Override
+    public Map<String, String> enableExcept(Set<String> bundles) throws InterruptedException {
+        return pluginSwitch.enableExcept(bundles);
+    }
+
+    @Override
+    public void depart() throws InterruptedException {
+        enableExcept(Set.of());
     }
 }

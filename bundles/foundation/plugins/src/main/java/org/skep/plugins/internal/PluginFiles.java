@@ -21,7 +21,7 @@ import org.skep.api.file.IoReasons;
  */
 final class PluginFiles {
 
-    private static final String LOCATION_PREFIX = "plugin:";
+    static final String LOCATION_PREFIX = "plugin:";
 
     private final Path directory;
 

@@ -50,7 +50,7 @@ final class PluginTestFramework implements AutoCloseable {
     }
 
     BundleDiagnostics diagnosis() {
-        return new BundleDiagnostics(context(), new NoComponents());
+        return new BundleDiagnostics(context(), config(), new NoComponents());
     }
 
     BundleInstaller installer() {

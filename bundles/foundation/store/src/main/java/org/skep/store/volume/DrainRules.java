@@ -20,6 +20,7 @@ import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
+import org.skep.store.DisabledPlugins;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 
@@ -68,6 +69,9 @@ public record DrainRules(View view) {
     }
 
     private Optional<String> findMoveObstacle(Volume volume, String nodeId) {
+        if (new DisabledPlugins(view).find(DisabledPlugins.VOLUMES).isPresent()) {
+            return Optional.of("the move of volume " + Names.of(volume) + " requires \"plugin enable volumes\"");
+        }
         return VolumeLocations.hasDriverData(volume)
                 ? Optional.of("a task also needs volume " + Names.of(volume) + ", whose data Skep cannot move")
                 : new VolumeUse(view)

@@ -95,7 +95,9 @@ final class ServiceOptionKeys {
     private String hint(String prefix, String key) {
         List<String> known = keysUnder(prefix);
         String valid = known.isEmpty() ? "" : "; the keys are " + String.join(", ", known);
-        String missingPlugin = prefix.isEmpty() ? "; check that the option's plug-in is running: see 'bundle ls'" : "";
+        String missingPlugin = prefix.isEmpty()
+                ? "; check that the option's plug-in is running: see 'plugin ls --all' and 'bundle ls'"
+                : "";
         return Suggestions.nearest(key, known)
                 .map(nearest -> "; did you mean '" + nearest + "'?")
                 .orElse(valid + missingPlugin);

@@ -19,6 +19,8 @@ import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.ServiceWriter;
 import org.skep.control.server.volume.VolumeMountValidator;
 import org.skep.control.support.DynamicReference;
+import org.skep.daemon.DisabledBundles;
+import org.skep.daemon.PluginCatalog;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.extension.ExtensionStatus;
@@ -27,6 +29,7 @@ import org.skep.protocol.extension.PluginTransaction;
 import org.skep.protocol.extension.SetPluginSettingsRequest;
 import org.skep.protocol.extension.StateIndex;
 import org.skep.protocol.plugin.SwarmPlugin;
+import org.skep.store.DisabledPlugins;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.slf4j.Logger;
@@ -43,6 +46,7 @@ public final class ExtensionOperations implements ControlMethods {
     private final ExtensionRegistry registry;
     private final PluginCommitter committer;
     private final DynamicReference<PluginChangeListener> listener = new DynamicReference<>(() -> {});
+    private final DynamicReference<PluginCatalog> catalog = new DynamicReference<>(() -> {});
 
     @Activate
     public ExtensionOperations(
@@ -69,6 +73,15 @@ public final class ExtensionOperations implements ControlMethods {
 
     void unbindListener(PluginChangeListener service) {
         listener.unbind(service);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindCatalog(PluginCatalog service) {
+        catalog.bind(service);
+    }
+
+    void unbindCatalog(PluginCatalog service) {
+        catalog.unbind(service);
     }
 
     private void serviceChanged(String plugin, String user, String service, String change) {
@@ -115,8 +128,12 @@ public final class ExtensionOperations implements ControlMethods {
     }
 
     void changeSettings(SetPluginSettingsRequest request) {
-        new PluginSettings(owner(store.view(), request.getPlugin()), registry)
-                .change(store, request.getValuesMap(), request.getResetsList());
+        View view = store.view();
+        String owner = owner(view, request.getPlugin());
+        new DisabledPlugins(view).find(owner).ifPresent(plugin -> {
+            throw DisabledBundles.error("cannot change settings", plugin.getName());
+        });
+        new PluginSettings(owner, registry).change(store, request.getValuesMap(), request.getResetsList());
     }
 
     /** Resolves the name or ID of an installed plug-in, a symbolic name, or the short name of a built-in plug-in. */
@@ -128,6 +145,12 @@ public final class ExtensionOperations implements ControlMethods {
                         plugin.getName().equals(reference) || plugin.getId().equals(reference))
                 .map(SwarmPlugin::getBundle)
                 .findFirst()
+                .or(() -> catalog.get().stream()
+                        .flatMap(present -> present.builtIn().stream())
+                        .filter(plugin -> plugin.name().equals(reference)
+                                || plugin.bundle().equals(reference))
+                        .map(PluginCatalog.BuiltIn::bundle)
+                        .findFirst())
                 .or(() -> Stream.of(reference, BUILT_IN_PREFIX + reference)
                         .filter(name -> isKnown(view, name))
                         .findFirst())

@@ -9,6 +9,7 @@ import org.osgi.framework.startlevel.BundleStartLevel;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.StillRunning;
+import org.skep.daemon.DisabledBundles;
 import org.skep.shell.feature.Features;
 
 /**
@@ -82,6 +83,11 @@ public final class BundleCall implements SynchronousBundleListener {
         state = State.ENDED;
         if (interrupted) {
             Thread.interrupted();
+            StoppedComponent.findDisabled(
+                            FrameworkUtil.getBundle(BundleCall.class).getBundleContext(), bundle)
+                    .ifPresent(plugin -> {
+                        throw DisabledBundles.error("the command was interrupted", plugin);
+                    });
             String detail = failure instanceof StillRunning || failure instanceof SkepException
                     ? ": " + failure.getMessage()
                     : "";

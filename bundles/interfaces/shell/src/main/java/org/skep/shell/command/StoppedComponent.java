@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -17,6 +18,8 @@ import org.osgi.service.component.ComponentConstants;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
+import org.skep.api.node.NodeConfig;
+import org.skep.daemon.DisabledBundles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.w3c.dom.Document;
@@ -28,10 +31,12 @@ import org.xml.sax.SAXException;
  * A component of a stopped bundle. Declarative Services reports only the components of active bundles, so the
  * description is read from the bundle's jar.
  *
+ * @param disabledPlugin the name of the plug-in, if the swarm has disabled the bundle
  * @param names the name and the aliases, if the component is a command
  * @param services the names of the interfaces that the component provides
  */
-record StoppedComponent(String bundle, List<String> names, List<String> services) implements CommandEntry {
+record StoppedComponent(String bundle, Optional<String> disabledPlugin, List<String> names, List<String> services)
+        implements CommandEntry {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoppedComponent.class);
 
@@ -41,10 +46,11 @@ record StoppedComponent(String bundle, List<String> names, List<String> services
             if (bundle.getState() == Bundle.ACTIVE) {
                 continue;
             }
+            Optional<String> disabledPlugin = findDisabled(context, bundle);
             try {
                 for (URL description : descriptions(bundle)) {
                     try (InputStream in = description.openStream()) {
-                        components.add(parse(bundle.getSymbolicName(), in));
+                        components.add(parse(bundle.getSymbolicName(), disabledPlugin, in));
                     }
                 }
             } catch (IOException | SAXException | ParserConfigurationException | IllegalStateException e) {
@@ -52,6 +58,12 @@ record StoppedComponent(String bundle, List<String> names, List<String> services
             }
         }
         return components;
+    }
+
+    static Optional<String> findDisabled(BundleContext context, Bundle bundle) {
+        return Optional.ofNullable(context.getServiceReference(NodeConfig.class))
+                .map(context::getService)
+                .map(config -> DisabledBundles.of(config).read().get(String.valueOf(bundle.getSymbolicName())));
     }
 
     private static List<URL> descriptions(Bundle bundle) {
@@ -68,7 +80,7 @@ record StoppedComponent(String bundle, List<String> names, List<String> services
         return descriptions;
     }
 
-    static StoppedComponent parse(String bundle, InputStream description)
+    static StoppedComponent parse(String bundle, Optional<String> disabledPlugin, InputStream description)
             throws IOException, SAXException, ParserConfigurationException {
         DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultInstance();
         factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
@@ -83,7 +95,7 @@ record StoppedComponent(String bundle, List<String> names, List<String> services
         List<String> services = elements(document, "provide")
                 .map(service -> service.getAttribute("interface"))
                 .toList();
-        return new StoppedComponent(bundle, names, services);
+        return new StoppedComponent(bundle, disabledPlugin, names, services);
     }
 
     private static Stream<Element> elements(Document document, String tag) {
@@ -107,6 +119,9 @@ record StoppedComponent(String bundle, List<String> names, List<String> services
     }
 
     SkepException error(String operation) {
+        if (disabledPlugin.isPresent()) {
+            return DisabledBundles.error("cannot run '" + operation + "'", disabledPlugin.get());
+        }
         return SkepException.state(
                 ErrorCodes.BUNDLE_STOPPED,
                 "cannot run '" + operation + "': the bundle " + bundle + " is stopped on this node",

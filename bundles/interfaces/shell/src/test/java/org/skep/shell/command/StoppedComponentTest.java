@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,7 +21,8 @@ class StoppedComponentTest {
                   <service scope="prototype"><provide interface="org.example.Service"/></service>
                 </scr:component>
                 """.formatted(property);
-        return StoppedComponent.parse("org.example", new ByteArrayInputStream(description.getBytes(UTF_8)));
+        return StoppedComponent.parse(
+                "org.example", Optional.empty(), new ByteArrayInputStream(description.getBytes(UTF_8)));
     }
 
     @Test

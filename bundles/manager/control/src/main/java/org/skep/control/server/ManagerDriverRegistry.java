@@ -119,7 +119,7 @@ public final class ManagerDriverRegistry {
             String driverList = drivers.names().isEmpty()
                     ? "no drivers are installed"
                     : "available drivers: " + String.join(", ", drivers.names());
-            return noDriver(kind, name, driverList + "; add a driver with \"plugin install\"");
+            return noDriver(kind, name, driverList + "; add a driver with \"plugin enable\" or \"plugin install\"");
         });
     }
 

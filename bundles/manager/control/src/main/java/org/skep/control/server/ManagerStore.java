@@ -19,6 +19,7 @@ import org.skep.api.node.SwarmMembership;
 import org.skep.control.access.Permission;
 import org.skep.control.server.authz.CallAuthorization;
 import org.skep.control.server.authz.ContentCheckTransaction;
+import org.skep.control.server.authz.DisabledPluginTransaction;
 import org.skep.control.server.authz.LimitedTransaction;
 import org.skep.control.server.authz.OperatorTransaction;
 import org.skep.control.server.authz.StackView;
@@ -307,7 +308,7 @@ public final class ManagerStore implements StateMemory {
         while (true) {
             Store target = awaitWritableStore();
             try {
-                return target.update(change);
+                return target.update(tx -> change.apply(new DisabledPluginTransaction(tx)));
             } catch (SkepException e) {
                 // Retry NO_LEADER briefly, because the store may be notified of leadership slightly later than this
                 // class.

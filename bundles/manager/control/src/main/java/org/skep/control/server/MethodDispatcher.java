@@ -60,7 +60,8 @@ public final class MethodDispatcher {
             return SkepException.state(
                     ErrorCodes.BUNDLE_STOPPED,
                     "the bundle that serves the call " + method + " is stopped on the leader, " + leader,
-                    "on " + leader + ", find the bundle with \"bundle ls\", and start it with \"bundle start\"");
+                    "if \"plugin ls --all\" shows its plugin as disabled, use \"plugin enable\"; otherwise, on "
+                            + leader + ", find the bundle with \"bundle ls\", and start it with \"bundle start\"");
         } catch (SkepException e) {
             return e;
         }

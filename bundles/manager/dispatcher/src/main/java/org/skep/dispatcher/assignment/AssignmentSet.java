@@ -23,7 +23,6 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.access.NodeAccess;
 import org.skep.protocol.plugin.PluginList;
-import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.protocol.upgrade.NextVersion;
 import org.skep.protocol.upgrade.Upgrade;
 import org.skep.store.Change;
@@ -41,7 +40,7 @@ public final class AssignmentSet {
     private final Map<Dependency, Integer> referenceCounts = new HashMap<>();
     private final Set<String> sentTaskIds = new LinkedHashSet<>();
     // The plug-ins, upgrade instruction and access rules that were last sent to the node.
-    private List<SwarmPlugin> plugins = List.of();
+    private PluginList plugins = PluginList.getDefaultInstance();
     private NextVersion nextVersion = NextVersion.getDefaultInstance();
     private NodeAccess access = NodeAccess.getDefaultInstance();
     private long lastMessageNumber;
@@ -117,10 +116,11 @@ public final class AssignmentSet {
         return !plugins(view).equals(plugins);
     }
 
-    private List<SwarmPlugin> plugins(View view) {
-        return view.cluster().map(Cluster::getPluginsList).orElse(List.of()).stream()
-                .map(plugin -> PluginVersions.assignedTo(plugin, nodeId))
-                .toList();
+    private PluginList plugins(View view) {
+        Cluster cluster = view.cluster().orElse(Cluster.getDefaultInstance());
+        PluginList.Builder list = PluginList.newBuilder().addAllDisabled(cluster.getDisabledPluginsList());
+        cluster.getPluginsList().forEach(plugin -> list.addPlugins(PluginVersions.assignedTo(plugin, nodeId)));
+        return list.build();
     }
 
     private NextVersion nextVersion(View view) {
@@ -219,7 +219,7 @@ public final class AssignmentSet {
         AssignmentsMessage.Builder message = AssignmentsMessage.newBuilder();
         if (type == Type.COMPLETE || pluginsDiffer(view)) {
             plugins = plugins(view);
-            message.setPlugins(PluginList.newBuilder().addAllPlugins(plugins));
+            message.setPlugins(plugins);
         }
         if (!nextVersion(view).equals(nextVersion)) {
             nextVersion = nextVersion(view);

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.skep.agent.support.RetryingReconciler;
 import org.skep.api.node.SwarmBundles;
 import org.skep.protocol.plugin.HostPlugin;
+import org.skep.protocol.plugin.PluginList;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.protocol.session.WorkerSession;
 import org.skep.store.loop.Loop;
@@ -20,7 +21,7 @@ import org.skep.store.loop.Loop;
 public final class PluginReconciler {
 
     private final Loop loop;
-    private final RetryingReconciler<List<SwarmPlugin>, List<HostPlugin>> reconciler;
+    private final RetryingReconciler<PluginList, List<HostPlugin>> reconciler;
 
     /** A running attempt reads this set, so that a blocked start does not delay its replacement. */
     private volatile Set<String> desiredDigests = Set.of();
@@ -41,14 +42,15 @@ public final class PluginReconciler {
                         present,
                         session,
                         digest -> desiredDigests.contains(digest),
-                        names -> loop.execute(() -> onRestart(desired, names)))
+                        names -> loop.execute(() -> onRestart(desired.getPluginsList(), names)))
                 .run(desired)));
     }
 
     /** @param onStateChange called when {@link #state} changes */
-    public void setDesired(List<SwarmPlugin> plugins, WorkerSession session, Runnable onStateChange) {
-        desiredDigests =
-                plugins.stream().map(plugin -> plugin.getFile().getDigest()).collect(Collectors.toSet());
+    public void setDesired(PluginList plugins, WorkerSession session, Runnable onStateChange) {
+        desiredDigests = plugins.getPluginsList().stream()
+                .map(plugin -> plugin.getFile().getDigest())
+                .collect(Collectors.toSet());
         reconciler.setDesired(plugins, session, onStateChange);
         // A version that is being replaced must not count as running, because its update may be cancelled.
         reportAsPending(status -> !desiredDigests.contains(status.getDigest()));

@@ -1,6 +1,7 @@
 package org.skep.agent.plugin;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -17,7 +19,9 @@ import org.skep.agent.support.ArtifactFetcher;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmBundles;
 import org.skep.protocol.PluginVersions;
+import org.skep.protocol.plugin.DisabledPlugin;
 import org.skep.protocol.plugin.HostPlugin;
+import org.skep.protocol.plugin.PluginList;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.protocol.session.WorkerSession;
 import org.skep.rpc.Download;
@@ -25,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One pass that installs, updates and removes plug-ins on this node to match the swarm's list.
+ * One pass that installs, updates, disables and removes plug-ins on this node to match the swarm's list.
  *
  * @param isDesired whether the swarm's newest list has the jar with this digest
  * @param onRestart receives the symbolic names of the plug-ins that a change is about to restart
@@ -39,7 +43,14 @@ record PluginSync(
     private static final int MAX_PROBLEM_LENGTH = 300;
 
     /** @return the status of each plug-in on this node */
-    List<HostPlugin> run(List<SwarmPlugin> desired) throws InterruptedException {
+    List<HostPlugin> run(PluginList list) throws InterruptedException {
+        List<SwarmPlugin> desired = list.getPluginsList();
+        Map<String, String> disabled = list.getDisabledList().stream()
+                .collect(Collectors.toMap(DisabledPlugin::getBundle, DisabledPlugin::getName));
+        Map<String, String> switchErrors = new TreeMap<>();
+        disabled.keySet().forEach(bundle -> switchErrors.put(bundle, ""));
+        // Disable first and enable last, so that neither a disabled plug-in nor an outdated version starts.
+        switchErrors.putAll(bundles.disable(disabled));
         Set<String> desiredBundleNames =
                 desired.stream().map(SwarmPlugin::getBundle).collect(Collectors.toSet());
         // present() lists the installed plug-in bundles by name.
@@ -58,12 +69,18 @@ record PluginSync(
                             ? present.get(plugin.getBundle())
                             : new SwarmBundles.State("", problem)));
         }
+        switchErrors.putAll(bundles.enableExcept(disabled.keySet()));
         // A later group may have restarted a plug-in.
         Map<String, SwarmBundles.State> last = bundles.present();
-        return desired.stream()
-                .map(plugin -> status(
-                        plugin, isInstalled(plugin, last) ? last.get(plugin.getBundle()) : states.get(plugin.getId())))
-                .toList();
+        List<HostPlugin> statuses = new ArrayList<>();
+        desired.forEach(plugin -> statuses.add(
+                status(plugin, isInstalled(plugin, last) ? last.get(plugin.getBundle()) : states.get(plugin.getId()))));
+        switchErrors.forEach((bundle, error) -> statuses.add(HostPlugin.newBuilder()
+                .setId(bundle)
+                .setDisabled(true)
+                .setProblem(truncate(error))
+                .build()));
+        return statuses;
     }
 
     private static HostPlugin status(SwarmPlugin plugin, SwarmBundles.State state) {

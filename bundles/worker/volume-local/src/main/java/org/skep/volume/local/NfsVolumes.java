@@ -55,7 +55,7 @@ final class NfsVolumes implements VolumeDriver {
             throw SkepException.state(
                     RuntimeDriver.UNAVAILABLE,
                     "no volume driver nfs on this node",
-                    "install it with \"bundle install\"");
+                    "run \"plugin enable nfs\" or \"bundle start org.skep.volume.nfs\"");
         }
         return current;
     }

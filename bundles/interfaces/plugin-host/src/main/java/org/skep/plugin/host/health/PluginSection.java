@@ -16,6 +16,7 @@ import org.skep.protocol.control.Content;
 import org.skep.protocol.plugin.HostPlugin;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.protocol.value.DriverUsage;
+import org.skep.store.DisabledPlugins;
 import org.skep.store.View;
 
 /** The swarm's plug-ins in the dashboard. The overview has only the plug-ins that have failed. */
@@ -81,7 +82,11 @@ public final class PluginSection implements DashboardSection {
         return List.of(
                 Cell.of(plugin.getName()),
                 Cell.of(plugin.getVersion() + update),
-                Cell.state(running + "/" + view.nodes().size(), failures.isEmpty() ? Cell.State.GOOD : Cell.State.BAD),
+                new DisabledPlugins(view).find(plugin.getBundle()).isPresent()
+                        ? Cell.of("Disabled")
+                        : Cell.state(
+                                running + "/" + view.nodes().size(),
+                                failures.isEmpty() ? Cell.State.GOOD : Cell.State.BAD),
                 Cell.of(failures.stream()
                         .findFirst()
                         .map(first -> first.node() + ": " + first.problem())

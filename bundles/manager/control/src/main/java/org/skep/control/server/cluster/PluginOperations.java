@@ -6,9 +6,12 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -188,7 +191,18 @@ public final class PluginOperations implements ControlMethods {
             Cluster cluster = ClusterOperations.cluster(tx);
             List<SwarmPlugin> plugins = new ArrayList<>(cluster.getPluginsList());
             T result = change.apply(tx, plugins);
-            tx.update(cluster.toBuilder().clearPlugins().addAllPlugins(plugins).build());
+            Set<String> removed = cluster.getPluginsList().stream()
+                    .map(SwarmPlugin::getBundle)
+                    .collect(Collectors.toCollection(HashSet::new));
+            plugins.forEach(plugin -> removed.remove(plugin.getBundle()));
+            tx.update(cluster.toBuilder()
+                    .clearPlugins()
+                    .addAllPlugins(plugins)
+                    .clearDisabledPlugins()
+                    .addAllDisabledPlugins(cluster.getDisabledPluginsList().stream()
+                            .filter(plugin -> !removed.contains(plugin.getBundle()))
+                            .toList())
+                    .build());
             return result;
         });
     }

@@ -139,8 +139,8 @@ public final class LocalControl {
         return events.get()
                 .orElseThrow(() -> SkepException.state(
                         ErrorCodes.BUNDLE_STOPPED,
-                        "cannot read events: the bundle org.skep.events is stopped on this manager",
-                        "run \"bundle start org.skep.events\""));
+                        "cannot read events: the plugin events is disabled, or is stopped on this manager",
+                        "run \"plugin enable events\" or \"bundle start org.skep.events\""));
     }
 
     /** Rejects a request that uses a feature that some manager does not support. */

@@ -28,11 +28,15 @@ import org.skep.control.plugin.PluginServices;
 import org.skep.control.plugin.ServiceOptions;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.authz.CallAuthorization;
+import org.skep.control.support.DynamicReference;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.LabelPorts;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskPorts;
 import org.skep.protocol.control.Explanation;
+import org.skep.protocol.plugin.DisabledPlugin;
+import org.skep.store.DisabledPlugins;
+import org.skep.store.Store;
 import org.skep.store.View;
 
 /** Calls the {@link ServiceExtension}s of this node. Do not call this class inside a store transaction. */
@@ -53,6 +57,8 @@ public final class ServiceExtensions implements ServiceOptions {
             new ConcurrentHashMap<>();
 
     private final PluginSecrets secrets = new PluginSecrets(new PluginServices<>(TIMEOUT));
+
+    private final DynamicReference<Store> localStore = new DynamicReference<>(() -> {});
 
     public ServiceExtensions() {
         this(new PluginServices<>(TIMEOUT));
@@ -81,6 +87,15 @@ public final class ServiceExtensions implements ServiceOptions {
         secrets.plugins().unbind(objects);
     }
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    public void bindStore(Store service) {
+        localStore.bind(service);
+    }
+
+    void unbindStore(Store service) {
+        localStore.unbind(service);
+    }
+
     public PluginSecrets secrets() {
         return secrets;
     }
@@ -91,7 +106,26 @@ public final class ServiceExtensions implements ServiceOptions {
         for (PluginService<ServiceExtension> extension : extensions.all()) {
             options(extension).forEach(option -> byName.putIfAbsent(option.name(), option));
         }
+        disabled().stream()
+                .flatMap(plugin -> DisabledPlugins.options(plugin).stream())
+                .forEach(option -> byName.putIfAbsent(option.name(), option));
         return List.copyOf(byName.values());
+    }
+
+    @Override
+    public List<DisabledPlugin> disabled() {
+        return localStore
+                .get()
+                .map(store -> new DisabledPlugins(store.view()).all())
+                .orElse(List.of());
+    }
+
+    /** Returns the options of one running plug-in. */
+    public List<ServiceOption> optionsOf(String bundle) {
+        return extensions.all().stream()
+                .filter(extension -> extension.owner().equals(bundle))
+                .flatMap(extension -> options(extension).stream())
+                .toList();
     }
 
     /** Calls each extension only once. An extension whose call fails has no options, like a stopped plug-in. */

@@ -1,0 +1,27 @@
+package org.skep.daemon;
+
+import java.util.List;
+import java.util.Set;
+import org.skep.api.node.SwarmBundles;
+
+/** Describes the plug-ins in this node's framework. */
+public interface PluginCatalog {
+
+    /**
+     * A bundle of the distribution that has the manifest header {@code Skep-Plugin}.
+     *
+     * @param drivers empty while the bundle is stopped
+     */
+    record BuiltIn(
+            String name,
+            String bundle,
+            String description,
+            boolean required,
+            boolean running,
+            SwarmBundles.Drivers drivers) {}
+
+    List<BuiltIn> builtIn();
+
+    /** Returns the symbolic names of the bundles that need a package or a service that only this bundle provides. */
+    Set<String> dependents(String bundle);
+}

@@ -1,0 +1,7 @@
+/** Services that the launcher and Skep's own bundles provide to each other. Not part of the plug-in API. */
+@Version("0.1.0")
+@Export(attribute = "x-internal:=true")
+package org.skep.daemon;
+
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;
