@@ -1,6 +1,7 @@
 package org.skep.launcher;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -32,6 +33,15 @@ record Installation(Path home) {
                     Files.readString(home.resolve("lib/feature-level")).strip());
         } catch (IOException | NumberFormatException e) {
             return 0;
+        }
+    }
+
+    /** Returns the oldest version from which a rolling upgrade to this version works. */
+    String previousRelease() {
+        try {
+            return Files.readString(home.resolve("lib/previous-release")).strip();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
+import java.lang.module.ModuleDescriptor.Version;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,6 +85,26 @@ final class LocalVersions implements SkepVersions {
         this.releaseKey = releaseKey;
         this.arguments = arguments;
         this.restart = restart;
+    }
+
+    /**
+     * Part of {@code skepd --check}, which a daemon runs before that daemon switches to this version. The daemon's own
+     * code cannot determine whether this version supports the daemon's version.
+     *
+     * @return why a rolling upgrade from the host's current version is not possible
+     */
+    Optional<String> findUpgradeObstacle() {
+        if (running.equals(installed)) {
+            return Optional.empty();
+        }
+        String current = (Files.exists(currentLink) ? new Installation(currentLink) : installed).version();
+        String previous = running.previousRelease();
+        return current.equals(running.version()) || Version.parse(current).compareTo(Version.parse(previous)) >= 0
+                ? Optional.empty()
+                : Optional.of(
+                        "a rolling upgrade to " + running.version() + " works only from " + previous + ", not from "
+                                + current + ": upgrade through each version, or stop skepd on all hosts, install "
+                                + running.version() + ", and start skepd");
     }
 
     /** Called at start, before any bundle runs. */

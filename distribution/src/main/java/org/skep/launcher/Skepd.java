@@ -81,10 +81,6 @@ public final class Skepd {
         RebootCommand rebootCommand = NodeConfigParser.rebootCommand(settings);
         MavenRepository repository = NodeConfigParser.mavenRepository(settings);
         Distribution distribution = Distribution.at(home);
-        if (flags.check()) {
-            out.println("skepd " + version);
-            return 0;
-        }
         List<String> arguments = List.of(args);
         DaemonRestarter restarter = new DaemonRestarter(installed, config.stateDir(), arguments);
         LocalVersions versions = new LocalVersions(
@@ -94,6 +90,11 @@ public final class Skepd {
                 releaseKey,
                 arguments,
                 restarter);
+        if (flags.check()) {
+            Optional<String> obstacle = versions.findUpgradeObstacle();
+            out.println(obstacle.orElse("skepd " + version));
+            return obstacle.isPresent() ? 1 : 0;
+        }
         return new NodeDaemon(config, distribution, versions, restarter, out, err).run(rebootCommand, repository);
     }
 

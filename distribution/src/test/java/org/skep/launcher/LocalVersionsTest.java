@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
 import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.upgrade.PreviousRelease;
 
 /** Tests version switching with fake daemons that only print their version. */
 class LocalVersionsTest {
@@ -322,5 +323,20 @@ class LocalVersionsTest {
         Files.setPosixFilePermissions(plain.resolve("bin/skepd"), PosixFilePermissions.fromString("rw-r--r--"));
         assertThatThrownBy(() -> unpack(versions, plain)).hasMessageContaining("noexec");
         assertThat(state.resolve("versions")).isEmptyDirectory();
+    }
+
+    @Test
+    void checkRefusesARollingUpgradeThatSkipsARelease() throws Exception {
+        assertThat(new Installation(Path.of("src/main/dist")).previousRelease()).isEqualTo(PreviousRelease.VERSION);
+        Path next = home("v12.0.0", "12.0.0", "");
+        Files.writeString(next.resolve("lib/previous-release"), "10.0.0\n");
+
+        assertThat(running(next).findUpgradeObstacle().orElseThrow())
+                .contains("only from 10.0.0, not from 1.0.0", "stop skepd on all hosts");
+        assertThat(running(installed).findUpgradeObstacle()).isEmpty();
+
+        Files.createSymbolicLink(
+                Files.createDirectories(state.resolve("versions")).resolve("current"), home("v10.0.0", "10.0.0", ""));
+        assertThat(running(next).findUpgradeObstacle()).isEmpty();
     }
 }

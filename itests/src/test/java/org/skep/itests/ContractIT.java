@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.skep.api.testing.Requires;
 import org.skep.itests.differential.KnownDifferences;
+import org.skep.protocol.upgrade.PreviousRelease;
 
 /** The batches and API requests that each release has run still give the same results. */
 @Requires({CURL, GIT, HAPROXY, RESTIC})
@@ -45,7 +46,7 @@ class ContractIT {
 
         KnownDifferences corrections =
                 KnownDifferences.parse(Files.readString(Contract.DIRECTORY.resolve("corrections.txt")));
-        assertThat(releases).contains("0.4.0");
+        assertThat(releases).containsExactly(PreviousRelease.VERSION);
         assertThat(differences.stream().filter(difference -> !corrections.explain(difference)))
                 .as("results that differ without an entry in corrections.txt")
                 .isEmpty();

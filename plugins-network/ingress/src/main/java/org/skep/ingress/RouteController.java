@@ -27,7 +27,6 @@ import org.skep.api.swarm.WorkQueue;
 import org.skep.ingress.acme.AcmeAccount;
 import org.skep.ingress.route.IngressSettings;
 import org.skep.ingress.route.Maintenance;
-import org.skep.ingress.route.OlderNodes;
 import org.skep.ingress.route.ProxySettings;
 import org.skep.ingress.route.Route;
 import org.skep.ingress.route.RouteTable;
@@ -137,9 +136,7 @@ public final class RouteController implements Controller {
         }
         Optional<ProxySettings> settings = hasSites
                 ? Optional.of(ProxySettings.desired(
-                        view,
-                        OlderNodes.canServe(view, hosts, sites),
-                        AcmeAccount.of(view).map(AcmeAccount::thumbprint).orElse("")))
+                        view, AcmeAccount.of(view).map(AcmeAccount::thumbprint).orElse("")))
                 : Optional.empty();
         List<String> unusedPages = findUnusedPages(view, hosts, sites);
         if (!changed.isEmpty()

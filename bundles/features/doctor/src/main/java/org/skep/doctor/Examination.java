@@ -39,9 +39,6 @@ public final class Examination implements Diagnostics {
     private static final Duration SWARM_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration MAX_CLOCK_OFFSET = Duration.ofSeconds(2);
 
-    /** The first feature level whose nodes have checks. */
-    private static final int FEATURE_LEVEL = 4;
-
     private static final Comparator<Result> ERRORS_FIRST = Comparator.comparing(
                     (Result result) -> !result.finding().error())
             .thenComparing(Result::check)
@@ -140,12 +137,11 @@ public final class Examination implements Diagnostics {
 
     private static Finding notChecked(Host host, String error) {
         Optional<NodeInfo> node = host.info();
-        if (node.filter(info -> !info.down() && info.featureLevel() < FEATURE_LEVEL)
-                .isPresent()) {
+        if (node.filter(info -> !info.down() && info.featureLevel() == 0).isPresent()) {
             return Finding.warning(
-                            "the node runs an older version of Skep",
+                            "the node runs dockerd instead of skepd",
                             "The node was not checked.",
-                            "Run \"swarm upgrade\".")
+                            "Install Skep on the host.")
                     .on(host.name());
         }
         return Finding.error(

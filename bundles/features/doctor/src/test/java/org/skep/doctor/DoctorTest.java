@@ -62,7 +62,6 @@ class DoctorTest {
     @BeforeEach
     void createSwarm() {
         worker = swarm.addNode("worker1");
-        swarm.setFeatureLevel(worker, 4);
         createDoctor(swarm.swarm(), true);
     }
 

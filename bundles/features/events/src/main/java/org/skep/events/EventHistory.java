@@ -25,7 +25,7 @@ final class EventHistory {
     private static final Logger LOG = LoggerFactory.getLogger(EventHistory.class);
     private static final String FILE_NAME = "events.db";
 
-    /** The attempts are limited, because a leader that runs an earlier release rejects every request. */
+    /** The attempts are limited, because a leader without this bundle rejects every request. */
     private static final int MAX_COPY_ATTEMPTS = 12;
 
     /** Provides the leader's events. */

@@ -41,7 +41,6 @@ record AnonymousVolumeCheck(SwarmModeState source, boolean discard, Findings fin
         try {
             containers = engines.allContainers();
         } catch (SkepException e) {
-            // A node of an older version cannot list them.
             findings.warn("--finish deletes the anonymous volumes of swarm mode's stopped tasks, which cannot be"
                     + " listed: " + e.getMessage());
             return;

@@ -24,7 +24,7 @@ record NodeMatcher(Control control, SwarmModeState source, int port, Findings fi
         Map<String, Node> candidates = new LinkedHashMap<>();
         control.nodes().list().stream()
                 .filter(node -> node.getStatus().getState() == NodeStatus.State.READY)
-                .filter(node -> node.getDescription().getFeatureLevel() >= 2 && runsContainers(node))
+                .filter(NodeMatcher::runsContainers)
                 .forEach(node -> candidates.put(node.getId(), node));
         Map<String, Node> matched = new LinkedHashMap<>();
         for (EngineReport report : NodeEngines.reports(control, EngineQuery.Kind.INFO, candidates.keySet())) {

@@ -10,8 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.NodeQueries;
-import org.skep.control.server.FeatureLevelCheck;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
@@ -34,7 +32,6 @@ record RebootPlanner(View view, Consensus.Status raft, NodeQueries queries) {
      * @throws SkepException if a node cannot be rebooted
      */
     List<Reboot.Step> steps(List<Node> nodes, boolean onlyIfRequired) throws InterruptedException {
-        new FeatureLevelCheck(view).require(FeatureLevel.SAFETY_RULES, "reboots of nodes");
         Map<String, RebootAgent.Request> requests = new HashMap<>();
         for (Node node : nodes) {
             if (node.getStatus().getState() == NodeStatus.State.DOWN) {

@@ -12,50 +12,8 @@ import java.util.List;
  */
 public final class FeatureLevel {
 
-    /** The level of this version. The first release reports no level, which counts as 0. */
+    /** The level of this version. A node that runs dockerd reports no level, which counts as 0. */
     public static final int KNOWN = 5;
-
-    /** The first level that has swarm users, and at which the leader authorizes calls. */
-    public static final int ACCESS_CONTROL = 2;
-
-    /** The first level at which nodes report and move the data of volumes. */
-    public static final int VOLUME_DATA = 2;
-
-    /** The first level that has resources of plug-ins and on-demand jobs. */
-    public static final int EXTENSIONS = 2;
-
-    /** The first level at which a service keeps its previous revision until pre-start steps have completed. */
-    public static final int UPDATE_HOLDS = 3;
-
-    /** The first level at which nodes keep markers beside the data of volumes, and tag snapshots with their series. */
-    public static final int VOLUME_MARKERS = 3;
-
-    /** The first level at which the leader stores whether a worker's host responds to probes. */
-    public static final int STORED_PROBES = 3;
-
-    /** The first level at which nodes respond to the queries of plug-ins. */
-    public static final int NODE_QUERIES = 3;
-
-    /** The first level at which nodes can encrypt an ingress network that is in use. */
-    public static final int ENCRYPTED_INGRESS = 3;
-
-    /** The first level at which nodes deliver secrets as environment variables. */
-    public static final int SECRET_VARIABLES = 3;
-
-    /** The first level that has canaries, checks of updates, and results of stack releases. */
-    public static final int RELEASES = 3;
-
-    /** The first level that has users who are limited to stacks. */
-    public static final int LIMITED_USERS = 3;
-
-    /** The first level that has backups of the whole swarm, and restore tests. */
-    public static final int SWARM_BACKUPS = 3;
-
-    /** The first level that stores what was serving before a release, and the users of work that runs later. */
-    public static final int SAFETY_RULES = 4;
-
-    /** Updates of plug-ins with a trial and a rollback, and the locations of volumes whose drivers declare local data. */
-    public static final int SAFE_PLUGINS = 4;
 
     /** The first level at which nodes store the volumes of an image in the source above those volumes. */
     public static final int NESTED_VOLUMES = 5;

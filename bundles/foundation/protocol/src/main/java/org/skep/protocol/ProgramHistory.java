@@ -26,13 +26,15 @@ public final class ProgramHistory {
         return digest(task) + SEPARATOR + configs;
     }
 
-    /** A program that an older leader has recorded without a version stands for all its versions. */
+    /** A program that is stored without a version stands for all its versions. */
     public static boolean hasCompleted(Service service, String version) {
         List<String> completed = service.getCompletedProgramsList();
         String program = programOf(version);
-        return completed.contains(version)
-                || completed.contains(program)
-                        && completed.stream().noneMatch(other -> other.startsWith(program + SEPARATOR));
+        return completed.contains(version) || completed.contains(program) && !hasVersion(completed, program);
+    }
+
+    private static boolean hasVersion(List<String> entries, String program) {
+        return entries.stream().anyMatch(entry -> entry.startsWith(program + SEPARATOR));
     }
 
     public static Service withStarted(Service service, TaskSpec task) {
@@ -42,9 +44,11 @@ public final class ProgramHistory {
                 .build();
     }
 
-    /** Also records the program alone, which older leaders read. */
     public static void addCompleted(Service.Builder service, String version) {
-        List<String> programs = add(service.getCompletedProgramsList(), version, programOf(version));
+        // Version 0.6.0 also stored each version's program, and those entries must not count toward the limit.
+        List<String> stored = service.getCompletedProgramsList();
+        List<String> programs =
+                add(stored.stream().filter(entry -> !hasVersion(stored, entry)).toList(), version);
         service.clearCompletedPrograms().addAllCompletedPrograms(programs);
     }
 
@@ -66,10 +70,10 @@ public final class ProgramHistory {
         return version.substring(0, version.indexOf(SEPARATOR));
     }
 
-    private static List<String> add(List<String> newestFirst, String... entries) {
-        return Stream.concat(Stream.of(entries), newestFirst.stream())
+    private static List<String> add(List<String> newestFirst, String entry) {
+        return Stream.concat(Stream.of(entry), newestFirst.stream())
                 .distinct()
-                .limit((long) MAX_PROGRAMS * entries.length)
+                .limit(MAX_PROGRAMS)
                 .toList();
     }
 

@@ -14,7 +14,6 @@ import org.skep.protocol.Network;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.PortConfig.PublishMode;
 import org.skep.protocol.Service;
-import org.skep.protocol.Task;
 import org.skep.protocol.placement.PublishedPorts;
 import org.skep.protocol.placement.PublishedPorts.Port;
 import org.skep.store.SpecsInUse;
@@ -108,7 +107,7 @@ final class ServiceAllocator implements PendingAllocations.ObjectAllocator {
         List<PortConfig> allocated = new ArrayList<>();
         for (PortConfig requested : spec.getPortsList()) {
             if (isIngress(requested) && requested.getPublishedPort() == 0) {
-                Optional<Port> previous = previousPorts(requested, service, view)
+                Optional<Port> previous = previousPorts(requested, service)
                         .filter(port -> !taken.contains(port))
                         .filter(port -> allocations
                                 .ports()
@@ -144,24 +143,12 @@ final class ServiceAllocator implements PendingAllocations.ObjectAllocator {
     }
 
     /** Returns the ingress ports that were allocated earlier for the same target port and protocol. */
-    private static Stream<Port> previousPorts(PortConfig requested, Service service, View view) {
-        return knownEndpoints(service, view)
-                .flatMap(endpoint -> endpoint.getPortsList().stream())
+    private static Stream<Port> previousPorts(PortConfig requested, Service service) {
+        return service.getEndpoint().getPortsList().stream()
                 .filter(ServiceAllocator::isIngress)
                 .filter(port -> port.getTargetPort() == requested.getTargetPort())
                 .filter(port -> port.getProtocol() == requested.getProtocol())
                 .flatMap(port -> PublishedPorts.port(port).stream());
-    }
-
-    /**
-     * Returns the endpoints of the service and of its tasks. The tasks' copies are a fallback: a leader that runs
-     * Skep's first release drops the allocated ports and VIPs from the service, because that release does not know
-     * those fields.
-     */
-    private static Stream<Endpoint> knownEndpoints(Service service, View view) {
-        return Stream.concat(
-                Stream.of(service.getEndpoint()),
-                view.tasks().ofService(service.getId()).stream().map(Task::getEndpoint));
     }
 
     private List<VirtualIP> virtualIps(Service service, Transaction tx) throws NotAllocatableException {
@@ -191,14 +178,10 @@ final class ServiceAllocator implements PendingAllocations.ObjectAllocator {
 
     private List<String> virtualIps(String networkId, Service service, View view) throws NotAllocatableException {
         NetworkAddresses network = allocations.network(networkId).orElseThrow();
-        List<String> previousAddresses = knownEndpoints(service, view)
-                .map(endpoint -> endpoint.getVirtualIpsList().stream()
-                        .filter(vip -> vip.getNetworkId().equals(networkId))
-                        .map(VirtualIP::getAddr)
-                        .toList())
-                .filter(addresses -> !addresses.isEmpty())
-                .findFirst()
-                .orElse(List.of());
+        List<String> previousAddresses = service.getEndpoint().getVirtualIpsList().stream()
+                .filter(vip -> vip.getNetworkId().equals(networkId))
+                .map(VirtualIP::getAddr)
+                .toList();
         if (!previousAddresses.isEmpty() && network.claim(service.getId(), previousAddresses)) {
             return previousAddresses;
         }

@@ -433,25 +433,6 @@ class AddressAllocationTest {
             assertThat(swarm.addresses(task)).hasSize(1);
             assertThat(swarm.findTask(task).getEndpoint().getPortsList()).containsExactly(port(8080, 80));
         }
-
-        @Test
-        void recoversEndpointDroppedByFirstRelease() {
-            swarm.network("ingress", spec -> spec.setIngress(true));
-            swarm.network("front", "10.200.0.0/24");
-            swarm.service("web", spec -> {
-                spec.setTask(taskSpecOn("front"));
-                publishing(port(0, 80)).accept(spec);
-            });
-            swarm.task("web");
-            var before = swarm.service("web").getEndpoint();
-            swarm.stopLeader();
-            Service.Builder stripped = swarm.service("web").toBuilder();
-            stripped.getEndpointBuilder().clearPorts().clearVirtualIps();
-            swarm.write(stripped.build());
-            swarm.startLeader();
-
-            assertThat(swarm.service("web").getEndpoint()).isEqualTo(before);
-        }
     }
 
     @Nested

@@ -33,10 +33,7 @@ public final class Services extends ObjectReader<Service> {
     /** Returns the services of one stack, sorted by name. */
     public List<Service> ofStack(String stack) {
         ListRequest request = ListRequest.newBuilder().setStack(stack).build();
-        return api.list(ControlGrpc.getListServicesMethod(), request, ServiceList::getServicesList).stream()
-                // An older leader sends all services.
-                .filter(service -> stack.equals(Stacks.nameOf(service.getSpec().getAnnotations())))
-                .toList();
+        return api.list(ControlGrpc.getListServicesMethod(), request, ServiceList::getServicesList);
     }
 
     /** Validates the specification, resolves the network names, and stores the specification. */
@@ -80,7 +77,6 @@ public final class Services extends ObjectReader<Service> {
                 .setId(id)
                 .setVersion(Version.newBuilder().setIndex(version))
                 .setRevision(revision.orElse(0))
-                .setForce(true)
                 .setBy(by);
     }
 

@@ -102,7 +102,6 @@ public record Stacks(LeaderStub api) {
                 .setStack(stack)
                 .setRevision(revision.orElse(0))
                 .setDryRun(dryRun)
-                .setForce(true)
                 .setBy(by)
                 .build();
         return api.list(leader -> leader.rollbackStack(request), StackChangeList::getChangesList);

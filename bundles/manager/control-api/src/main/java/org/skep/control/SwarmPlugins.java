@@ -4,7 +4,6 @@ import static org.skep.control.LeaderStub.reference;
 
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.skep.protocol.control.ListRequest;
@@ -19,13 +18,11 @@ import org.skep.protocol.plugin.SwarmPlugin;
  *
  * @param validate checks a requested plug-in against the installed plug-ins
  * @param replicateJar replicates a jar to the managers
- * @param olderLeader whether the leader may lack the calls for controllers and settings
  */
 public record SwarmPlugins(
         LeaderStub api,
         BiConsumer<List<SwarmPlugin>, SwarmPlugin> validate,
-        Function<byte[], FileReference> replicateJar,
-        BooleanSupplier olderLeader) {
+        Function<byte[], FileReference> replicateJar) {
 
     /** Returns the plug-ins in order of installation. */
     public List<SwarmPlugin> list() {
@@ -59,16 +56,9 @@ public record SwarmPlugins(
 
     /** Like the other method, for jars that the managers have. */
     public List<SwarmPlugin> change(List<SwarmPlugin> plugins) {
-        if (plugins.size() > 1) {
-            return api.call(leader -> leader.changePlugins(
-                            PluginList.newBuilder().addAllPlugins(plugins).build()))
-                    .getPluginsList();
-        }
-        // A leader of Skep 0.4 has only these calls.
-        SwarmPlugin only = plugins.get(0);
-        SwarmPlugin stored =
-                api.call(leader -> only.getId().isEmpty() ? leader.createPlugin(only) : leader.updatePlugin(only));
-        return List.of(stored);
+        return api.call(leader -> leader.changePlugins(
+                        PluginList.newBuilder().addAllPlugins(plugins).build()))
+                .getPluginsList();
     }
 
     /**
@@ -77,10 +67,6 @@ public record SwarmPlugins(
      * @param reference as for {@link #get}, or a bundle's symbolic name, or the name of a built-in plug-in
      */
     public ExtensionStatus status(String reference) {
-        return olderLeader.getAsBoolean()
-                ? ExtensionStatus.newBuilder()
-                        .setOwner(get(reference).getBundle())
-                        .build()
-                : api.call(leader -> leader.getExtensionStatus(reference(reference)));
+        return api.call(leader -> leader.getExtensionStatus(reference(reference)));
     }
 }

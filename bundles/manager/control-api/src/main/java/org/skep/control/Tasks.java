@@ -6,13 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.skep.control.status.ServiceTasks;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Task;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.ListRequest;
-import org.skep.protocol.control.NodeList;
 import org.skep.protocol.control.TaskCounts;
 import org.skep.protocol.control.TaskList;
 
@@ -26,10 +23,7 @@ public final class Tasks extends ObjectReader<Task> {
     /** Returns the tasks of a stack, including those of its removed services. */
     public List<Task> ofStack(String stack) {
         ListRequest request = ListRequest.newBuilder().setStack(stack).build();
-        return api.list(ControlGrpc.getListTasksMethod(), request, TaskList::getTasksList).stream()
-                // An older leader sends all tasks.
-                .filter(task -> stack.equals(Stacks.nameOf(task.getServiceAnnotations())))
-                .toList();
+        return api.list(ControlGrpc.getListTasksMethod(), request, TaskList::getTasksList);
     }
 
     /** Returns the tasks of the service's replicas. */
@@ -55,25 +49,14 @@ public final class Tasks extends ObjectReader<Task> {
 
     /** Like {@link #counts()}, but may omit the services outside the stack. */
     public Map<String, TaskCounts> counts(String stack) {
-        List<TaskList> chunks = api.list(
-                leader -> leader.listTasks(ListRequest.newBuilder()
-                        .setCountsOnly(true)
-                        .setStack(stack)
-                        .build()),
-                List::of);
-        // An older leader sends the tasks instead of the counts.
-        List<Task> tasks =
-                chunks.stream().flatMap(chunk -> chunk.getTasksList().stream()).toList();
-        Stream<TaskCounts> counts = tasks.isEmpty()
-                ? chunks.stream().flatMap(chunk -> chunk.getCountsList().stream())
-                : ServiceTasks.count(
-                        new Services(api).list(),
-                        tasks,
-                        api.list(
-                                ControlGrpc.getListNodesMethod(),
-                                ListRequest.getDefaultInstance(),
-                                NodeList::getNodesList))
-                        .stream();
-        return counts.collect(Collectors.toMap(TaskCounts::getServiceId, Function.identity()));
+        return api
+                .list(
+                        leader -> leader.listTasks(ListRequest.newBuilder()
+                                .setCountsOnly(true)
+                                .setStack(stack)
+                                .build()),
+                        TaskList::getCountsList)
+                .stream()
+                .collect(Collectors.toMap(TaskCounts::getServiceId, Function.identity()));
     }
 }

@@ -18,6 +18,7 @@ import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.NodeRequestBroker;
+import org.skep.protocol.upgrade.PreviousRelease;
 import org.skep.store.Store;
 import org.skep.store.loop.Loop;
 
@@ -73,7 +74,12 @@ public final class NodeRequests implements NodeRequestBroker {
         }
         String nodeId = nodeRequest.nodeId();
         Optional<NodeSession> session = sessions.find(nodeId).filter(NodeSession::acceptsRequests);
-        if (session.isPresent()) {
+        if (session.filter(NodeSession::isTooOld).isPresent()) {
+            nodeRequest.fail(SkepException.state(
+                    ErrorCodes.OLDER_VERSION,
+                    "node " + displayName(nodeId) + " runs a version of Skep before " + PreviousRelease.VERSION,
+                    PreviousRelease.UPGRADE_HINT));
+        } else if (session.isPresent()) {
             session.get().sendRequest(nodeRequest);
         } else if (isDownOrRemoved(nodeId) || remaining.isNegative() || remaining.isZero()) {
             boolean connected = sessions.find(nodeId).isPresent();

@@ -11,7 +11,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.node.Endpoint;
 import org.skep.dispatcher.InProcessDispatcher.TestCaller;
 import org.skep.protocol.Cluster;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.NodeStatus.State;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
@@ -193,7 +192,6 @@ class DownNodeDetectionTest extends RemoteSessionFixture {
 
     @Test
     void newLeaderMarksUnreachableWorkerDownAfterOnePeriod() throws InterruptedException {
-        setFeatureLevel(FeatureLevel.STORED_PROBES);
         sendHeartbeatsFor(open(daemon()), Duration.ofSeconds(1));
         silentHosts.add(WORKER);
         changeLeader();
@@ -205,7 +203,6 @@ class DownNodeDetectionTest extends RemoteSessionFixture {
 
     @Test
     void newLeaderWaitsForSlowWorker() throws InterruptedException {
-        setFeatureLevel(FeatureLevel.STORED_PROBES);
         sendHeartbeatsFor(open(daemon()), Duration.ofSeconds(1));
         assertNewLeaderWaitsSixPeriods();
     }
@@ -213,7 +210,6 @@ class DownNodeDetectionTest extends RemoteSessionFixture {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void newLeaderWaitsForSlowWorkerBehindFirewall(boolean respondedEarlier) throws InterruptedException {
-        setFeatureLevel(FeatureLevel.STORED_PROBES);
         if (respondedEarlier) {
             sendHeartbeatsFor(open(daemon()), Duration.ofSeconds(1));
             changeLeader();
@@ -223,24 +219,12 @@ class DownNodeDetectionTest extends RemoteSessionFixture {
         assertNewLeaderWaitsSixPeriods();
     }
 
-    @Test
-    void storesNoProbeResultWhileManagersRunThePreviousRelease() {
-        setFeatureLevel(FeatureLevel.STORED_PROBES - 1);
-        sendHeartbeatsFor(open(daemon()), Duration.ofSeconds(1));
-        assertThat(node("n3").getStatus().getProbedAddr()).isEmpty();
-    }
-
     private void assertNewLeaderWaitsSixPeriods() throws InterruptedException {
         changeLeader();
         loops.advance(Duration.ofSeconds(29));
         assertThat(node("n3").getStatus().getState()).isEqualTo(State.UNKNOWN);
         loops.advance(Duration.ofSeconds(2));
         assertThat(node("n3").getStatus().getState()).isEqualTo(State.DOWN);
-    }
-
-    private void setFeatureLevel(int level) {
-        store.write(tx -> tx.update(
-                tx.cluster().orElseThrow().toBuilder().setFeatureLevel(level).build()));
     }
 
     @Test

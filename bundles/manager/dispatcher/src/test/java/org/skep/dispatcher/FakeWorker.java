@@ -17,8 +17,12 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.UpdateTaskStatusRequest.TaskStatusUpdate;
+import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
+import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.session.Dispatcher;
+import org.skep.protocol.session.Inbox;
+import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.SessionListener;
 import org.skep.protocol.session.WorkerSession;
 
@@ -45,12 +49,19 @@ public final class FakeWorker implements SessionListener {
     private boolean runsTasks;
 
     FakeWorker(Dispatcher dispatcher, String nodeId) {
-        this(dispatcher, nodeId, 0);
+        this(dispatcher, nodeId, DESCRIPTION);
     }
 
-    public FakeWorker(Dispatcher dispatcher, String nodeId, int featureLevel) {
-        session = dispatcher.open(
-                nodeId, DESCRIPTION.toBuilder().setFeatureLevel(featureLevel).build(), this);
+    public FakeWorker(Dispatcher dispatcher, String nodeId, NodeDescription description) {
+        session = dispatcher.open(nodeId, description, this);
+    }
+
+    /** A {@code NodeRequestBroker} for nodes that have every image. */
+    static MessageSink<ToNode> pullAtOnce(String nodeId, ReachRequest request, MessageSink<FromNode> responses) {
+        FromNode.Builder pulled = FromNode.newBuilder();
+        pulled.getImagePullBuilder();
+        responses.take(pulled.build());
+        return new Inbox<>();
     }
 
     /** Reports tasks as running or stopped as their assignments arrive. */

@@ -51,7 +51,7 @@ class LeaderComponentsTest {
     }
 
     private void startLeader(Loops on) {
-        new Orchestrator(store, on, (node, request, responses) -> new Inbox<>()).start();
+        new Orchestrator(store, on, FakeWorker::pullAtOnce).start();
         new Allocator(store, on).start();
         new Scheduler(store, on, (node, request, responses) -> new Inbox<>()).start();
         LeaderDispatcher dispatcher = new LeaderDispatcher(store, on, new SwarmMembership("n1", "cluster"));

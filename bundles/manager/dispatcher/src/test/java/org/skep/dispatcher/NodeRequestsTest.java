@@ -295,4 +295,21 @@ class NodeRequestsTest extends RemoteSessionFixture {
                 .setExec(ExecOutput.newBuilder().setOut(ByteString.copyFromUtf8(text)))
                 .build();
     }
+
+    @Test
+    void sendsNoRequestToANodeThatIsTooOld() {
+        new FakeWorker(leader, "n1");
+        loops.settle();
+        FakeWorker old = new FakeWorker(
+                leader,
+                "n1",
+                FakeWorker.DESCRIPTION.toBuilder().setSkepVersion("0.5.0").build());
+        loops.settle();
+
+        leader.ask("n1", REQUEST, responses);
+        loops.settle();
+
+        assertThat(old.questions).isEmpty();
+        assertThat(responses.problem()).contains("runs a version of Skep before");
+    }
 }

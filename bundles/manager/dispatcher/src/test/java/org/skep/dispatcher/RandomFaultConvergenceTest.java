@@ -96,7 +96,7 @@ class RandomFaultConvergenceTest {
     private void startLeader() {
         leadersLoops = new ManualLoops();
         leadersLoops.advance(Duration.between(leadersLoops.now(), loops.now()));
-        new Orchestrator(store, leadersLoops, (node, request, responses) -> new Inbox<>()).start();
+        new Orchestrator(store, leadersLoops, FakeWorker::pullAtOnce).start();
         new Allocator(store, leadersLoops).start();
         new Scheduler(store, leadersLoops, (node, request, responses) -> new Inbox<>()).start();
         dispatcher = new LeaderDispatcher(store, leadersLoops, new SwarmMembership("n1", "cluster"));

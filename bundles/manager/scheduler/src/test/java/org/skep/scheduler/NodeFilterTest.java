@@ -8,7 +8,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Driver;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.HostNetworking;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
@@ -312,8 +311,7 @@ class NodeFilterTest extends SchedulerFixture {
             return task;
         });
         assertThat(status(id).getErr())
-                .isEqualTo(
-                        "no suitable node (secrets and configs not supported on 1 node: no tmpfs, or skepd is too old)");
+                .isEqualTo("no suitable node (secrets and configs not supported on 1 node: no tmpfs)");
 
         change("n1", node -> {
             node.getDescriptionBuilder().setGivesFiles(true);
@@ -323,16 +321,9 @@ class NodeFilterTest extends SchedulerFixture {
     }
 
     @Test
-    void waitsForNodeThatSupportsHostOptions() {
+    void portsOnOneHostAddressConflictWithPortsOnAllAddresses() {
         node("n1");
         String id = task("web", loopback(8080));
-        assertThat(status(id).getErr())
-                .isEqualTo("no suitable node (skepd is too old for the task's host options on 1 node)");
-
-        change("n1", node -> {
-            node.getDescriptionBuilder().setHeedsHost(true);
-            return node;
-        });
         assertThat(status(id).getState()).isEqualTo(TaskState.ASSIGNED);
         assertThat(status(task("other", loopback(8081))).getState()).isEqualTo(TaskState.ASSIGNED);
         assertThat(status(task("all", hostPort(8080, PortConfig.Protocol.TCP))).getErr())
@@ -340,38 +331,21 @@ class NodeFilterTest extends SchedulerFixture {
     }
 
     @Test
-    void waitsForNodeThatSupportsSecretVariables() {
-        node("n1");
-        change("n1", node -> {
-            node.getDescriptionBuilder().setGivesFiles(true).setFeatureLevel(2);
-            return node;
-        });
-        String id = task("web", task -> {
-            task.getSpecBuilder().getContainerBuilder().addSecretsBuilder().setEnv("TOKEN");
-            return task;
-        });
-        assertThat(status(id).getErr())
-                .isEqualTo("no suitable node (skepd is too old for secrets as environment variables on 1 node)");
-
-        change("n1", node -> {
-            node.getDescriptionBuilder().setFeatureLevel(FeatureLevel.SECRET_VARIABLES);
-            return node;
-        });
-        assertThat(status(id).getState()).isEqualTo(TaskState.ASSIGNED);
-    }
-
-    @Test
     void waitsForNodeThatSupportsStoredImages() {
         node("n1");
+        change("n1", node -> {
+            node.getDescriptionBuilder().getEngineBuilder().clearPlugins().setEngineVersion("28.0.0");
+            return node;
+        });
         String id = task("web", task -> {
             task.getSpecBuilder().getContainerBuilder().setImage("skep.internal/app:1");
             return task;
         });
         assertThat(status(id).getErr())
-                .isEqualTo("no suitable node (stored images not supported on 1 node: skepd is missing or too old)");
+                .isEqualTo("no suitable node (dockerd instead of skepd on 1 node: stored images require skepd)");
 
         change("n1", node -> {
-            node.getDescriptionBuilder().setFeatureLevel(FeatureLevel.EXTENSIONS);
+            node.getDescriptionBuilder().getEngineBuilder().addPluginsBuilder().setType("Runtime");
             return node;
         });
         assertThat(status(id).getState()).isEqualTo(TaskState.ASSIGNED);

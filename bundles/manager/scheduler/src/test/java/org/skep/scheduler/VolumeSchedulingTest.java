@@ -12,7 +12,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.protocol.Annotations;
-import org.skep.protocol.Cluster;
 import org.skep.protocol.Driver;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Mount;
@@ -115,10 +114,6 @@ class VolumeSchedulingTest extends SchedulerFixture {
 
     private void state(String id, NodeStatus.State state) {
         change(id, node -> node.setStatus(NodeStatus.newBuilder().setState(state)));
-    }
-
-    private void featureLevel(String id, int level) {
-        change(id, node -> node.setDescription(node.getDescription().toBuilder().setFeatureLevel(level)));
     }
 
     private Volume volume(String name) {
@@ -418,20 +413,23 @@ class VolumeSchedulingTest extends SchedulerFixture {
         assertThat(volume("data").getMove().getError()).contains("no other node");
     }
 
-    @ParameterizedTest
-    @CsvSource({"1, 2, too old to move volumes", "2, 1, until all managers are upgraded"})
-    void drainMovesDataOnlyAfterUpgrade(int nodeLevel, int swarmLevel, String reason) {
+    @Test
+    void drainMovesNoDataFromDockerd() {
         String old = runOnA(RelocatePolicy.COPY, 1);
-        featureLevel("a", nodeLevel);
-        store.write(tx -> tx.create(
-                Cluster.newBuilder().setId("c").setFeatureLevel(swarmLevel).build()));
+        NodeDescription skepd = store.view().nodes().get("a").orElseThrow().getDescription();
+        change("a", node -> {
+            node.getDescriptionBuilder()
+                    .clearNetworking()
+                    .getEngineBuilder()
+                    .clearPlugins()
+                    .setEngineVersion("28.0.0");
+            return node;
+        });
 
         drainWithForce("a");
-        assertThat(status(replace(old)).getErr()).contains(reason);
-        featureLevel("a", FeatureLevel.KNOWN);
-        store.write(tx -> tx.update(tx.cluster().orElseThrow().toBuilder()
-                .setFeatureLevel(FeatureLevel.KNOWN)
-                .build()));
+        assertThat(status(replace(old)).getErr()).contains("runs dockerd");
+
+        change("a", node -> node.setDescription(skepd));
         loops.advance(DrainMoves.RETRY_DELAY);
         assertThat(volume("data").getMove().getToNodeId()).isEqualTo("b");
     }

@@ -10,7 +10,6 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.RestoreOptOut;
 import org.skep.control.server.ControlMethods;
-import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.protocol.Cluster;
@@ -105,7 +104,6 @@ public final class BackupOperations implements ControlMethods {
             if (!PluginResources.isEvents(resource)
                     && (PluginResources.isReserved(resource) || !optedOut.contains(resource.getOwner()))
                     && tx.pluginResources().get(resource.getId()).isEmpty()) {
-                new FeatureLevelCheck(tx).requireExtensions();
                 tx.create(resource);
                 changes.add(StackChange.newBuilder()
                         .setAction(StackChange.Action.CREATE)

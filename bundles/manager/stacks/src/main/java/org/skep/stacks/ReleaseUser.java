@@ -43,7 +43,7 @@ final class ReleaseUser {
         new CallAuthorization(caller, ControlGrpc.getRollbackStackMethod(), () -> request).run(rollback);
     }
 
-    /** Only the name is stored below feature level 4. An unknown user gets the least rights that can deploy. */
+    /** A release that began below feature level 4 has only the name. An unknown user gets the least rights that can deploy. */
     private static CallerIdentity withoutRecord(String user, View view) {
         boolean swarmUser = !userId(view, user).isEmpty();
         return CallerIdentity.newBuilder()

@@ -11,10 +11,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.service.RollbackTarget;
 import org.skep.protocol.CheckedUpdates;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.Service;
@@ -230,15 +228,9 @@ final class ReleaseWriter {
                 .isEmpty());
         revision.getReleaseBuilder().setResult(Result.IN_PROGRESS).addAllChangedServices(changed);
 
-        // An older leader would never record the result, or replace the record.
-        FeatureLevelCheck level = new FeatureLevelCheck(tx);
-        if (!level.supports(FeatureLevel.RELEASES)) {
-            revision.clearRelease();
-        } else if (level.supports(FeatureLevel.SAFETY_RULES)) {
-            ReleaseRecord.Builder record = recordOf.apply(changed);
-            ReleaseUser.store(record, tx);
-            revision.setRecord(record);
-        }
+        ReleaseRecord.Builder record = recordOf.apply(changed);
+        ReleaseUser.store(record, tx);
+        revision.setRecord(record);
     }
 
     private ReleaseRecord.Builder compare(Set<String> changedServices) {

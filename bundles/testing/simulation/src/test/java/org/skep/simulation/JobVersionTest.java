@@ -64,11 +64,12 @@ class JobVersionTest {
     }
 
     @Test
-    void rollbackSkipsWorkThatAnOlderLeaderHasRecorded() {
+    void rollbackSkipsWorkThatIsStoredWithoutVersions() {
         deploy("", "v1", "good1");
         deploy("", "v2", "good2");
         List<String> withoutVersions = service("app_migrate").getCompletedProgramsList().stream()
-                .filter(entry -> !entry.contains("/"))
+                .map(entry -> entry.split("/")[0])
+                .distinct()
                 .toList();
         world.manager.store.write(tx -> tx.update(service("app_migrate").toBuilder()
                 .clearCompletedPrograms()

@@ -33,7 +33,7 @@ public record HostCertificate(
     static final String INTERNAL = "internal";
     static final String SECRET = "secret";
 
-    /** A command on HAProxy's socket must fit into one buffer, which has 16 KiB on nodes of older releases. */
+    /** A command on HAProxy's socket must fit into one buffer. */
     private static final int MAX_PEM_LENGTH = 14_000;
 
     private static final Duration SHORT_LIFETIME = Duration.ofDays(10);

@@ -81,7 +81,7 @@ public final class RouteLs implements ShellCommand, Validatable {
         return Outcome.table(columns, filter.apply(columns, routes), options);
     }
 
-    /** The list also works if the leader is of an older version. */
+    /** The list also works if the traffic cannot be queried. */
     private SwarmTraffic collect(SwarmView view) throws InterruptedException {
         try {
             return SwarmTraffic.collect(queries, view, TrafficHistory.WINDOW);

@@ -19,7 +19,6 @@ import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.ingress.route.LimitedRoutes;
 import org.skep.ingress.route.Maintenance;
-import org.skep.ingress.route.OlderNodes;
 import org.skep.ingress.route.RouteTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -77,7 +76,6 @@ public final class RouteMaintenance implements ShellCommand, Validatable {
             throw RouteTargets.notFound(target);
         }
         if (!off) {
-            OlderNodes.requireNone(tx, "maintenance pages");
             tx.put(
                     Maintenance.TYPE,
                     Maintenance.nameOf(target),

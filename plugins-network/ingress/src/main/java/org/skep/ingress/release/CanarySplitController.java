@@ -15,7 +15,6 @@ import org.skep.api.swarm.TaskInfo;
 import org.skep.api.swarm.Topic;
 import org.skep.api.swarm.UpdateInfo;
 import org.skep.ingress.route.CanarySplit;
-import org.skep.ingress.route.OlderNodes;
 import org.skep.ingress.route.Route;
 
 /** Publishes the share of the canaries to the nodes. The weight is a check, so no canary starts before that. */
@@ -64,9 +63,7 @@ public final class CanarySplitController implements Controller {
                         .isEmpty()) {
             tx.delete(CanarySplit.TYPE, id);
         }
-        // An older proxy would give each canary a full share.
-        if (update.filter(found -> found.waitsFor(ReleaseOptions.CANARY_WEIGHT)).isPresent()
-                && OlderNodes.withProxy(tx).isEmpty()) {
+        if (update.filter(found -> found.waitsFor(ReleaseOptions.CANARY_WEIGHT)).isPresent()) {
             tx.passCheck(id, ReleaseOptions.CANARY_WEIGHT);
         }
     }

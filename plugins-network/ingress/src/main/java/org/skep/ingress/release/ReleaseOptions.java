@@ -2,7 +2,6 @@ package org.skep.ingress.release;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -12,8 +11,6 @@ import org.skep.api.swarm.ServiceExtension;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.ServiceOption;
 import org.skep.api.swarm.Swarm;
-import org.skep.api.swarm.SwarmView;
-import org.skep.ingress.route.OlderNodes;
 import org.skep.ingress.route.Route;
 import org.skep.ingress.text.Texts;
 
@@ -62,34 +59,20 @@ public final class ReleaseOptions implements ServiceExtension {
                                 + " applies only to the requests of routes, and the service has no route",
                         "add a route, or remove the option");
             }
-            // An older node that has joined since must not block other changes, such as scaling.
-            SwarmView view = swarm.localView();
-            if (view.service(service.name())
-                    .flatMap(stored -> stored.definition().option(option))
-                    .isEmpty()) {
-                OlderNodes.requireNone(view, option.flag());
-            }
         }
     }
 
     @Override
     public List<String> explain(String serviceId) {
-        SwarmView view = swarm.localView();
-        boolean waits = view.service(serviceId)
-                .flatMap(ServiceInfo::checkedUpdate)
-                .filter(update -> options().stream().anyMatch(update::waitsFor))
-                .isPresent();
-        Optional<String> held = view.service(serviceId)
+        return swarm
+                .localView()
+                .service(serviceId)
                 .flatMap(ServiceInfo::checkedUpdate)
                 .filter(update -> update.promoted() && update.waitsFor(ClosedPortCheck.OPEN_PORTS))
                 .map(
                         update ->
-                                "the promotion also waits while the canaries leave their requests incomplete; to continue anyway, set --update-canary 0");
-        return Stream.concat(
-                        held.stream(),
-                        OlderNodes.withProxy(view).stream()
-                                .filter(node -> waits)
-                                .map(node -> "the update waits until Skep on node " + node + " is upgraded"))
+                                "the promotion also waits while the canaries leave their requests incomplete; to continue anyway, set --update-canary 0")
+                .stream()
                 .toList();
     }
 

@@ -126,11 +126,8 @@ public final class IngressSettings implements Settings {
             require(isBase64Url(value), setting, value, "base64url");
         } else if (setting.equals(NODE_LABEL)) {
             require(value.matches("[^\\s=]+=[^=]*"), setting, value, "KEY=VALUE");
-        } else if (setting.equals(TRUSTED_PROXIES)) {
+        } else if (setting.equals(TRUSTED_PROXIES) || setting.equals(PROXY_PROTOCOL)) {
             parseSubnets(setting, value);
-        } else if (setting.equals(PROXY_PROTOCOL)) {
-            parseSubnets(setting, value);
-            OlderNodes.requireNone(swarm.localView(), "PROXY protocol headers");
         } else if (setting.equals(CLIENT_IP_HEADER)) {
             require(value.matches("[A-Za-z][A-Za-z0-9-]{0,62}"), setting, value, "the name of a header");
         } else if (setting.name().startsWith("dns-")) {

@@ -20,12 +20,6 @@ public record NodeProblem(String hostname, String reason) {
                 }
             }
         }
-        String label = view.setting(IngressSettings.NODE_LABEL);
-        ProxySettings.of(view).ifPresent(settings -> OlderNodes.in(view).stream()
-                .filter(node -> ProxySettings.hasLabel(node, label) && !settings.selects(node.id()))
-                .forEach(node -> problems.add(new NodeProblem(
-                        node.hostname(),
-                        "its version of Skep does not support the options of the routes; upgrade the node"))));
         return problems;
     }
 

@@ -32,12 +32,11 @@ public record ProxySettings(
         return view.get(TYPE, NAME);
     }
 
-    /** @param anyVersion whether {@linkplain OlderNodes older nodes} can serve all routes */
-    public static ProxySettings desired(SwarmView view, boolean anyVersion, String thumbprint) {
+    public static ProxySettings desired(SwarmView view, String thumbprint) {
         String label = view.setting(IngressSettings.NODE_LABEL);
-        boolean allNodes = label.isEmpty() && anyVersion;
+        boolean allNodes = label.isEmpty();
         List<String> nodeIds = view.nodes().stream()
-                .filter(node -> !allNodes && hasLabel(node, label) && (anyVersion || OlderNodes.isCurrent(node)))
+                .filter(node -> !allNodes && hasLabel(node, label))
                 .map(NodeInfo::id)
                 .sorted()
                 .toList();
@@ -52,9 +51,9 @@ public record ProxySettings(
                 nodeIds);
     }
 
-    static boolean hasLabel(NodeInfo node, String label) {
+    private static boolean hasLabel(NodeInfo node, String label) {
         String[] keyAndValue = label.split("=", 2);
-        return label.isEmpty() || keyAndValue[1].equals(node.labels().get(keyAndValue[0]));
+        return keyAndValue[1].equals(node.labels().get(keyAndValue[0]));
     }
 
     public boolean selects(String nodeId) {

@@ -32,9 +32,6 @@ public final class RouteValidator {
         for (String text : service.values(Route.OPTION)) {
             Route route = RouteParser.parse(text);
             sites.add(new Site.Binding("", service.name(), route));
-            if (!OlderNodes.canServe(route) && !isServed(route, view)) {
-                OlderNodes.requireNone(view, "wildcards and the options of routes");
-            }
             view.get(Site.TYPE, route.host()).ifPresent(site -> checkKeepsTls(service.name(), route, site, others));
         }
         checkPorts(IngressSettings.ports(view), List.of(service));
@@ -48,10 +45,6 @@ public final class RouteValidator {
                             .flatMap(BY_PORT.on(others)::get)
                             .toList());
         }
-    }
-
-    private static boolean isServed(Route route, SwarmView view) {
-        return Site.routes(view.get(Site.TYPE, route.host()).stream().toList()).anyMatch(route::equals);
     }
 
     /** A service that joins a running site must not replace or remove the site's certificate. */

@@ -220,32 +220,6 @@ class ReleaseControllersTest {
     }
 
     @Test
-    void startsNoCanaryWhileAnOlderNodeRunsTheProxy() {
-        String old = swarm.addNode("old");
-        swarm.setFeatureLevel(old, 2);
-        options.validate(web.definition(), List.of());
-        swarm.deploy(web.image("example:3"));
-        pass(10);
-        assertThat(swarm.runningImages("web")).doesNotContain("example:3");
-        assertThat(options.explain(id)).containsExactly("the update waits until Skep on node old is upgraded");
-
-        swarm.setFeatureLevel(old, 3);
-        pass(2);
-        assertThat(swarm.runningImages("web")).contains("example:3");
-        assertThat(options.explain(id)).isEmpty();
-    }
-
-    @Test
-    void refusesNewOptionsWhileANodeIsOlder() {
-        swarm.setFeatureLevel(swarm.addNode("old"), 2);
-        TestService api = TestService.replicated("api", 1)
-                .option(Route.OPTION, "api.test:80")
-                .option(ReleaseOptions.MAX_ERROR_RATE, "2");
-        assertThatThrownBy(() -> options.validate(api.definition(), List.of()))
-                .hasMessageContaining("Skep on old does not support --update-max-error-rate yet");
-    }
-
-    @Test
     void refusesInvalidOptions() {
         assertThatThrownBy(() -> options.validate(
                         web.option(ReleaseOptions.CANARY_WEIGHT, "101").definition(), List.of()))

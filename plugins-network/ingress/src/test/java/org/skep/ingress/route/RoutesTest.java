@@ -353,29 +353,6 @@ class RoutesTest {
     }
 
     @Test
-    void nodeOfAnOlderVersionServesNoRouteWithOptions() {
-        String old = swarm.addNode("old");
-        swarm.setFeatureLevel(old, 2);
-        swarm.deploy(routed("web", "a.test:80"));
-        assertThat(ProxySettings.of(swarm.view()).orElseThrow().selects(old)).isTrue();
-        TestService protectedService = routed("web", "a.test:80,allow=10.0.0.0/8");
-        assertThatThrownBy(() -> extension.validate(protectedService.definition(), List.of()))
-                .hasMessageContaining("Skep on old does not support");
-
-        swarm.deploy(protectedService);
-        assertThat(ProxySettings.of(swarm.view()).orElseThrow().nodeIds())
-                .hasSize(1)
-                .doesNotContain(old);
-        assertThat(NodeProblem.describeAll(swarm.view()))
-                .singleElement()
-                .asString()
-                .contains("node old", "upgrade");
-
-        swarm.setFeatureLevel(old, 3);
-        assertThat(ProxySettings.of(swarm.view()).orElseThrow().selects(old)).isTrue();
-    }
-
-    @Test
     void statusNamesAnUnusableSecretWithoutItsContent() {
         swarm.start(new PasswordController());
         swarm.deploy(routed("web", "a.test:80,tls=off,auth=secret:users"));

@@ -27,7 +27,7 @@ import org.skep.shell.commands.listing.NaturalOrder;
  *
  * @param cluster present only on a manager that can read the cluster state
  * @param nodes all nodes; empty if {@code cluster} is empty
- * @param capacity how full the managers are; empty if {@code cluster} is empty or the leader runs an older version
+ * @param capacity how full the managers are; empty if {@code cluster} is empty
  * @param error why the node is not working or cannot read the cluster state; empty if there is no error
  */
 record SwarmSection(

@@ -6,7 +6,6 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.control.Control;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
@@ -20,9 +19,9 @@ import org.skep.protocol.volume.VolumeLocation;
 /** Lists the copies of volumes for a prompt. */
 public record VolumeCopies(Control control) {
 
-    /** Returns the volumes with the copies that exist now. Managers of the previous release report only recorded copies. */
+    /** Returns the volumes with the copies that exist now.  */
     public List<Volume> find(List<Volume> volumes, boolean onlyUnused) {
-        if (volumes.isEmpty() || FeatureLevel.common(control.nodes().list()) < FeatureLevel.VOLUME_MARKERS) {
+        if (volumes.isEmpty()) {
             return volumes;
         }
         FindVolumeCopiesRequest request = FindVolumeCopiesRequest.newBuilder()

@@ -349,7 +349,7 @@ public final class FakeControl extends StubControl {
 
     @Override
     public SwarmPlugins plugins() {
-        return new SwarmPlugins(leader(), PluginValidator::check, FakePlugins::replicate, () -> false);
+        return new SwarmPlugins(leader(), PluginValidator::check, FakePlugins::replicate);
     }
 
     @Override

@@ -11,12 +11,10 @@ import org.skep.api.swarm.SwarmTransaction;
 import org.skep.api.swarm.SwarmView;
 import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.Retention;
-import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.volume.BackupPolicyValidator;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.protocol.DeletionRules;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.shell.commands.feature.RetentionOptions;
 
@@ -28,7 +26,6 @@ record JobSchedule(Swarm swarm, ManagerStore store, BackupJob job) {
     /** Fails unless the job can be scheduled or started. */
     void check() throws InterruptedException {
         RestoreMode mode = swarm.view().restoreMode();
-        new FeatureLevelCheck(store.localView()).require(FeatureLevel.SWARM_BACKUPS, "backups of the whole swarm");
         new BackupTargets(store.localView()).secret(job.target());
         if (mode != RestoreMode.NONE && job.kind() == BackupJob.Kind.BACKUP) {
             throw SkepException.state(

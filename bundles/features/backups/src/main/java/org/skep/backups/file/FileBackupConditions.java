@@ -14,7 +14,6 @@ import org.skep.api.alert.Severity;
 import org.skep.api.swarm.NodeInfo;
 import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.Swarm;
-import org.skep.protocol.FeatureLevel;
 
 /** Reports the managers whose {@link ScheduledBackups} fail. */
 @Component
@@ -39,9 +38,8 @@ public final class FileBackupConditions implements ConditionSource {
 
     @Override
     public synchronized List<Condition> conditions() {
-        List<NodeInfo> managers = swarm.localView().nodes().stream()
-                .filter(node -> node.manager() && node.featureLevel() >= FeatureLevel.SWARM_BACKUPS)
-                .toList();
+        List<NodeInfo> managers =
+                swarm.localView().nodes().stream().filter(NodeInfo::manager).toList();
         failures.keySet().retainAll(managers.stream().map(NodeInfo::id).toList());
         try {
             queries.send(

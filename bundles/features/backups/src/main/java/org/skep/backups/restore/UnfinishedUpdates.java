@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 import org.skep.backups.repository.BackupContent;
 import org.skep.control.server.service.RollbackTarget;
 import org.skep.control.server.validation.ServiceValidator;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Meta;
 import org.skep.protocol.Names;
 import org.skep.protocol.RollbackTransition;
@@ -35,6 +34,9 @@ import org.skep.store.backup.Inventory;
 public final class UnfinishedUpdates {
 
     private static final String REASON = "the swarm was restored from a backup in which the update had not finished";
+
+    /** The first feature level whose backups store which specification was serving. */
+    private static final int SERVING_SPEC_LEVEL = 4;
 
     private final BackupContent backup;
     private final View saved;
@@ -102,7 +104,7 @@ public final class UnfinishedUpdates {
         if (!RollbackTarget.isPending(saved, service)) {
             return Optional.empty();
         }
-        return backup.state().cluster().getFeatureLevel() < FeatureLevel.SAFETY_RULES
+        return backup.state().cluster().getFeatureLevel() < SERVING_SPEC_LEVEL
                         && service.getUpdateStatus().getState() == UpdateState.PAUSED
                 ? specOfOldestTask(service).or(() -> Optional.of(serving))
                 : Optional.of(serving);

@@ -5,13 +5,13 @@ import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.control.server.NodeCall;
 import org.skep.control.support.ControlErrors;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.VolumeBackupStepResult;
@@ -21,7 +21,6 @@ import org.skep.store.volume.DrainRules;
 
 /** Selects and checks the node that runs restic. */
 record BackupNodes(View view) {
-    private static final int REQUIRED_FEATURE_LEVEL = 2;
 
     /** Returns the only node with the volume's current data. */
     Node withData(Volume volume, String hint) {
@@ -61,26 +60,13 @@ record BackupNodes(View view) {
         if (!isReady(node)) {
             throw SkepException.state(NodeCall.UNREACHABLE, "node " + Names.of(node) + " is down", "");
         }
-        if (node.getDescription().getFeatureLevel() < REQUIRED_FEATURE_LEVEL) {
+        if (StockEngine.runsOn(node)) {
             throw SkepException.state(
                     "OLDER_NODE",
-                    "Skep on node " + Names.of(node) + " does not support volume backups",
-                    "upgrade the node first");
+                    "node " + Names.of(node) + " runs dockerd, which does not support volume backups",
+                    "install Skep on the node");
         }
         return node;
-    }
-
-    static boolean supportsSwarmBackups(Node node) {
-        return node.getDescription().getFeatureLevel() >= FeatureLevel.SWARM_BACKUPS;
-    }
-
-    static void requireSwarmBackups(Node node) {
-        if (!supportsSwarmBackups(node)) {
-            throw SkepException.state(
-                    "OLDER_NODE",
-                    "Skep on node " + Names.of(node) + " does not support backups of the whole swarm or restore tests",
-                    "upgrade the node first");
-        }
     }
 
     /** A paused or drained node would not start the replacements of stopped tasks. */

@@ -18,7 +18,6 @@ import org.skep.control.server.volume.VolumeNodes;
 import org.skep.control.server.volume.VolumeRestart;
 import org.skep.control.support.ControlErrors;
 import org.skep.protocol.DeletionRules;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
@@ -140,10 +139,6 @@ final class BackupRunner implements Runnable {
 
     private void backUp(VolumeBackupPolicy policy) throws InterruptedException {
         Node node = new BackupNodes(store.view()).withData(volume(), "");
-        if (!policy.getSwarmBackupId().isEmpty()) {
-            // An older node would not tag the snapshot.
-            BackupNodes.requireSwarmBackups(node);
-        }
         VolumeBackupStep.Builder step = step(policy.getTarget(), volumeName)
                 .setSwarmBackupId(policy.getSwarmBackupId())
                 .setOperator(run.getOperator());
@@ -181,14 +176,8 @@ final class BackupRunner implements Runnable {
 
     private void expire(Node node, VolumeBackupStep.Builder step) throws InterruptedException {
         step.addAllHolds(new RetentionGuard(volume()).holds(store.view(), run));
-        int requiredLevel = step.getHoldsCount() > 0 || !step.getOperator().isEmpty()
-                ? FeatureLevel.SAFETY_RULES
-                : FeatureLevel.VOLUME_MARKERS;
         if (new RestoreModeRules(store.view()).paused()) {
             warn("old snapshots were not removed: the swarm is being restored");
-        } else if (node.getDescription().getFeatureLevel() < requiredLevel) {
-            // That version would also expire held snapshots, or those of other users or other data.
-            warn("old snapshots were not removed: upgrade Skep on node " + Names.of(node));
         } else {
             showStep("removing old snapshots");
             try {

@@ -25,7 +25,6 @@ import org.skep.control.support.ControlErrors;
 import org.skep.control.support.ErrorValues;
 import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.DeletionRules;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Volume;
@@ -183,20 +182,8 @@ public final class VolumeBackupOperations implements ControlMethods {
         return store.update(tx -> {
             Volume volume = ReferenceResolver.volume(tx, reference);
             BackupPolicyValidator.requireTracked(volume);
-            // An older leader would take the run for a backup.
-            if (tx.cluster().orElseThrow().getFeatureLevel() < FeatureLevel.SWARM_BACKUPS) {
-                throw SkepException.state(
-                        "OLDER_NODE",
-                        "cannot test the restore of volume " + Names.of(volume)
-                                + ": a manager runs a version of Skep without restore tests",
-                        "upgrade all managers first");
-            }
             SnapshotSelection.Builder selection = withDefaults(tx, volume, requested);
             Node node = readingNode(tx, volume, requested.getNode());
-            if (requested.getNode().isEmpty() && !BackupNodes.supportsSwarmBackups(node)) {
-                node = new BackupNodes(tx).withId(store.nodeId());
-            }
-            BackupNodes.requireSwarmBackups(node);
             return queue(tx, volume, VolumeBackupRun.newBuilder().setVerify(selection.setNode(node.getId())));
         });
     }

@@ -93,10 +93,8 @@ public final class VolumeBackup implements ShellCommand, Validatable {
             // The stored retention could remove the day's last good snapshot when a user saves damaged data.
             VolumeBackupPolicy requested =
                     settings.applyTo(volume.getSpec().getBackup().toBuilder().clearKeep());
-            // The leader does this too, unless it runs the previous release.
-            VolumeBackupPolicy policy =
-                    DeletionRules.keepingRetention(volume.getSpec().getBackup(), requested);
-            if (!policy.equals(requested)) {
+            if (!DeletionRules.keepingRetention(volume.getSpec().getBackup(), requested)
+                    .equals(requested)) {
                 session.err()
                         .println(
                                 "WARNING! The snapshots that the stored retention keeps are not deleted. Use \"volume forget\" to delete snapshots.");
@@ -105,7 +103,7 @@ public final class VolumeBackup implements ShellCommand, Validatable {
                     .call(leader -> leader.backUpVolume(VolumeBackupRequest.newBuilder()
                             .setReference(volume.getId())
                             .addAllNamed(settings.named())
-                            .setPolicy(policy)
+                            .setPolicy(requested)
                             .build()));
             // The --timeout of this command limits the backup itself, so the wait needs no limit.
             return detach.isSet()

@@ -12,8 +12,6 @@ import org.skep.agent.volume.StagingDirectory;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
 import org.skep.api.util.KeyedLock;
-import org.skep.protocol.DeletionRules;
-import org.skep.protocol.Volume;
 import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.VolumeBackupStep;
 import org.skep.protocol.volume.VolumeBackupStepResult;
@@ -105,12 +103,8 @@ final class VolumeBackupHandler {
     }
 
     private VolumeBackupStepResult download(
-            VolumeDirectories directories, ResticRepository repository, String volume, String snapshot)
+            VolumeDirectories directories, ResticRepository repository, String volume, String id)
             throws IOException, InterruptedException {
-        // Only a leader of the previous release leaves the choice to the node.
-        String id = DeletionRules.selectSnapshot(
-                        Volume.getDefaultInstance(), repository.snapshots().orElse(List.of()), snapshot)
-                .getId();
         long size = repository.restoredSize(id);
         StagingDirectory staging = StagingDirectory.forRestore(directories.createIfMissing(volume));
         try {

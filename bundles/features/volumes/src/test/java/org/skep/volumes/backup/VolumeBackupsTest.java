@@ -445,22 +445,6 @@ class VolumeBackupsTest {
     }
 
     @Test
-    void nodeWithoutSeriesExpiresNothing() throws InterruptedException {
-        Node.Builder node = manager.store.view().nodes().get("n1").orElseThrow().toBuilder();
-        node.getDescriptionBuilder().setFeatureLevel(2);
-        manager.store.write(tx -> tx.update(node.build()));
-
-        backups.backUp(
-                "data",
-                LIVE.toBuilder()
-                        .setKeep(SnapshotRetention.newBuilder().setLast(1))
-                        .build());
-
-        assertThat(awaitResult().getWarningsList()).singleElement().asString().contains("upgrade Skep on node alpha");
-        assertThat(nodes.steps).containsExactly("PREPARE", "SAVE");
-    }
-
-    @Test
     void restoreReplacesOtherDataOnlyIfTheRequestNamesIt() throws InterruptedException {
         nodes.found = VolumeData.newBuilder()
                 .setExists(true)
@@ -543,18 +527,6 @@ class VolumeBackupsTest {
 
         assertThat(volume().getBackup().getRunsList()).hasSize(5);
         assertThat(new VolumeBackupSummary(volume()).ownBackups()).containsExactly(failed);
-    }
-
-    @Test
-    void swarmBackupFailsOnAnOlderNode() throws InterruptedException {
-        Node.Builder older = manager.store.view().nodes().get("n1").orElseThrow().toBuilder();
-        older.getDescriptionBuilder().setFeatureLevel(2);
-        manager.store.write(tx -> tx.update(older.build()));
-
-        backups.backUp("data", OF_SWARM);
-
-        assertThat(awaitResult().getProblem().getCode()).isEqualTo("OLDER_NODE");
-        assertThat(nodes.steps).isEmpty();
     }
 
     @Test

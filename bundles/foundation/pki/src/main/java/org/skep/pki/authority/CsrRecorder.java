@@ -14,6 +14,7 @@ import org.skep.pki.NodeKeys;
 import org.skep.pki.x509.CertificateRequest;
 import org.skep.protocol.Certificate;
 import org.skep.protocol.Cluster;
+import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Ids;
 import org.skep.protocol.IssuanceStatus;
 import org.skep.protocol.IssueNodeCertificateRequest;
@@ -21,6 +22,7 @@ import org.skep.protocol.IssueNodeCertificateResponse;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeSpec;
+import org.skep.protocol.upgrade.PreviousRelease;
 import org.skep.store.Capacity;
 import org.skep.store.Store;
 import org.skep.store.Transaction;
@@ -116,6 +118,7 @@ final class CsrRecorder {
                     "the join token is for a manager, but this node can only be a worker",
                     "run 'swarm join-token worker' to get the worker token");
         }
+        checkFeatureLevel(request.getFeatureLevel());
         validateCsr(request.getCsr());
         // A retry after a lost response must not create a second node.
         Optional<Node> existing = tx.nodes().all().stream()
@@ -145,6 +148,17 @@ final class CsrRecorder {
             tx.capacity().checkManager(new Capacity.Manager("this node", request.getHeapBytes()));
         }
         return toResponse(node);
+    }
+
+    /** The dispatcher checks the version of a node that sends no level, when that node opens its first session. */
+    private static void checkFeatureLevel(int level) {
+        if (level != 0 && Math.abs(level - FeatureLevel.KNOWN) > 1) {
+            throw SkepException.state(
+                    "VERSION_MISMATCH",
+                    "cannot join the swarm: this node's version of Skep is more than one release "
+                            + (level < FeatureLevel.KNOWN ? "older" : "newer") + " than the leader's version",
+                    PreviousRelease.UPGRADE_HINT);
+        }
     }
 
     private static Cluster cluster(Transaction tx) {

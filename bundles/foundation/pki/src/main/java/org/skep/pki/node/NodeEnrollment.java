@@ -12,6 +12,7 @@ import org.skep.api.node.Endpoint;
 import org.skep.pki.JoinToken;
 import org.skep.pki.UnlockKey;
 import org.skep.pki.x509.RootCertificates;
+import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.GetUnlockKeyResponse;
 import org.skep.protocol.IssueNodeCertificateRequest;
 import org.skep.protocol.NodeSpec;
@@ -40,6 +41,7 @@ final class NodeEnrollment {
                 .setToken(token.text())
                 .setAvailability(availability)
                 .setWorkerOnly(workerOnly)
+                .setFeatureLevel(FeatureLevel.KNOWN)
                 .setHeapBytes(Runtime.getRuntime().maxMemory())
                 .build();
         CertificateRequester requester = new CertificateRequester(clock, sleeper);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.protocol.NodeRole.NODE_ROLE_MANAGER;
 import static org.skep.protocol.NodeRole.NODE_ROLE_WORKER;
 
+import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -27,10 +28,14 @@ import org.skep.pki.NodeKeys;
 import org.skep.pki.NodeKeys.State;
 import org.skep.pki.RootRotation;
 import org.skep.pki.UnlockKey;
+import org.skep.pki.x509.CertificateRequest;
+import org.skep.pki.x509.KeyAlgorithms;
 import org.skep.pki.x509.RootCertificates;
 import org.skep.protocol.Cluster;
+import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.GlobalService;
 import org.skep.protocol.IssuanceStatus;
+import org.skep.protocol.IssueNodeCertificateRequest;
 import org.skep.protocol.NodeSpec.Availability;
 import org.skep.protocol.Service;
 
@@ -270,5 +275,21 @@ final class NodeEnrollmentTest {
             NodeKeysFixture worker = locked.join(NODE_ROLE_WORKER);
             assertThat(worker.node.state()).isEqualTo(State.OPENABLE);
         }
+    }
+
+    @Test
+    void rejectsNodeThatIsTwoReleasesAway() throws Exception {
+        int nodes = swarm.store.view().nodes().size();
+        IssueNodeCertificateRequest.Builder request = IssueNodeCertificateRequest.newBuilder()
+                .setToken(swarm.token(NODE_ROLE_WORKER))
+                .setCsr(ByteString.copyFrom(CertificateRequest.of(KeyAlgorithms.generate())));
+        CaClient client = swarm.connectAnonymously(PkiSwarmFixture.LEADER).verify(null);
+
+        for (int level : List.of(FeatureLevel.KNOWN - 2, FeatureLevel.KNOWN + 2)) {
+            assertThatThrownBy(() -> client.issue(request.setFeatureLevel(level).build()))
+                    .hasMessageContaining("more than one release");
+        }
+        client.issue(request.setFeatureLevel(FeatureLevel.KNOWN + 1).build());
+        assertThat(swarm.store.view().nodes().size()).isEqualTo(nodes + 1);
     }
 }

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -20,6 +19,7 @@ import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.value.GoDuration;
 import org.skep.store.RegistryAuthInjector;
@@ -119,8 +119,8 @@ final class ImagePreparation implements AutoCloseable {
     /** Returns the node's error, an empty text for success, or nothing while the node pulls. */
     private Optional<String> pull(Node node, View view, boolean hasChoice) {
         String id = node.getId();
-        // An older node pulls only for a task.
-        if (node.getDescription().getFeatureLevel() < FeatureLevel.SAFETY_RULES) {
+        // dockerd pulls only for a task.
+        if (StockEngine.runsOn(node)) {
             return Optional.of("");
         }
         NodeRequest pull = pulls.computeIfAbsent(

@@ -10,10 +10,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.session.NodeRequestBroker;
@@ -61,8 +61,7 @@ public final class MountSearch implements AutoCloseable {
     }
 
     static boolean canRespond(Node node) {
-        return node.getStatus().getState() == NodeStatus.State.READY
-                && node.getDescription().getFeatureLevel() >= FeatureLevel.VOLUME_DATA;
+        return node.getStatus().getState() == NodeStatus.State.READY && !StockEngine.runsOn(node);
     }
 
     public Set<String> names() {

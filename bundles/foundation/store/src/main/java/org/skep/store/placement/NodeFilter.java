@@ -4,7 +4,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.PluginDescription;
 import org.skep.protocol.placement.Constraint;
@@ -146,47 +145,19 @@ public enum NodeFilter {
 
         @Override
         String explain(TaskRequirements requirements, String nodes) {
-            return "secrets and configs not supported on " + nodes + ": no tmpfs, or skepd is too old";
-        }
-    },
-
-    SECRET_VARIABLES(Dependency.NODE) {
-        @Override
-        boolean accepts(PlacementNode info, TaskRequirements requirements) {
-            return !requirements.nodeRequirements().secretVariables()
-                    || info.node().getDescription().getFeatureLevel() >= FeatureLevel.SECRET_VARIABLES;
-        }
-
-        @Override
-        String explain(TaskRequirements requirements, String nodes) {
-            return "skepd is too old for secrets as environment variables on " + nodes;
-        }
-    },
-
-    HOST(Dependency.NODE) {
-        @Override
-        boolean accepts(PlacementNode info, TaskRequirements requirements) {
-            // A node sets heeds_host if it supports the host options in ContainerSpec.host.
-            return !requirements.nodeRequirements().hostOptions()
-                    || info.node().getDescription().getHeedsHost();
-        }
-
-        @Override
-        String explain(TaskRequirements requirements, String nodes) {
-            return "skepd is too old for the task's host options on " + nodes;
+            return "secrets and configs not supported on " + nodes + ": no tmpfs";
         }
     },
 
     STORED_IMAGE(Dependency.NODE) {
         @Override
         boolean accepts(PlacementNode info, TaskRequirements requirements) {
-            return !requirements.nodeRequirements().storedImage()
-                    || info.node().getDescription().getFeatureLevel() >= FeatureLevel.EXTENSIONS;
+            return !requirements.nodeRequirements().storedImage() || !StockEngine.runsOn(info.node());
         }
 
         @Override
         String explain(TaskRequirements requirements, String nodes) {
-            return "stored images not supported on " + nodes + ": skepd is missing or too old";
+            return "dockerd instead of skepd on " + nodes + ": stored images require skepd";
         }
     },
 

@@ -25,8 +25,6 @@ import org.skep.store.volume.ImageVolumeRecords;
  *
  * @param encrypted whether the task uses an encrypted network
  * @param secretsOrConfigs whether the task uses secrets or configs
- * @param secretVariables whether the task receives a secret as an environment variable
- * @param hostOptions whether the task uses host options that swarm mode does not have
  * @param storedImage whether the swarm stores the task's image
  * @param nestedVolumes whether a source of the task stores a volume of an image
  * @param skepdFeature a feature of the task that a stock Docker Engine lacks
@@ -35,8 +33,6 @@ public record NodeRequirements(
         Set<Plugin> plugins,
         boolean encrypted,
         boolean secretsOrConfigs,
-        boolean secretVariables,
-        boolean hostOptions,
         boolean storedImage,
         boolean nestedVolumes,
         Optional<String> skepdFeature,
@@ -67,11 +63,6 @@ public record NodeRequirements(
                         .map(NetworkAttachment::getNetwork)
                         .anyMatch(network -> isEncrypted(network, view)),
                 container.getSecretsCount() + container.getConfigsCount() > 0,
-                container.getSecretsList().stream()
-                        .anyMatch(secret -> !secret.getEnv().isEmpty()),
-                container.hasHost()
-                        || task.getEndpoint().getPortsList().stream()
-                                .anyMatch(port -> !port.getHostIp().isEmpty()),
                 SwarmImageName.hasHost(container.getImage()),
                 ImageVolumeRecords.hasStoredVolumes(task, view),
                 StockEngine.unsupportedFeature(task),

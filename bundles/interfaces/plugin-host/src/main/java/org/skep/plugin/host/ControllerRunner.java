@@ -262,7 +262,7 @@ public final class ControllerRunner implements AutoCloseable {
             intervalEnd.cancel();
             paused = false;
             changed.set(false);
-            if (!PluginCommitter.isSupported(store.view())) {
+            if (store.view().cluster().isEmpty()) {
                 return;
             }
             Call current;

@@ -8,7 +8,6 @@ import java.util.function.Consumer;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.access.PluginChangeListener;
-import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.authz.CallAuthorization;
 import org.skep.control.server.authz.StackView;
@@ -19,7 +18,6 @@ import org.skep.control.server.service.ServiceWriter;
 import org.skep.control.server.validation.ServiceValidator;
 import org.skep.control.support.ControlErrors;
 import org.skep.control.support.ErrorValues;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Meta;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -43,18 +41,10 @@ public record PluginCommitter(ManagerStore store, ServiceWriter services, Plugin
 
     private record ServiceChange(String service, String description) {}
 
-    /** Whether all managers can store resources. */
-    public static boolean isSupported(View view) {
-        return view.cluster()
-                .filter(cluster -> cluster.getFeatureLevel() >= FeatureLevel.EXTENSIONS)
-                .isPresent();
-    }
-
     @Override
     public void commit(PluginTransaction transaction, Runnable precondition) {
         List<ServiceChange> changes = store.updateWithoutCapacityCheck(tx -> {
             precondition.run();
-            new FeatureLevelCheck(tx).requireExtensions();
             checkVersions(StackView.visiblePart(tx), transaction);
             Capacity before = tx.capacity();
             writeResources(tx, transaction);

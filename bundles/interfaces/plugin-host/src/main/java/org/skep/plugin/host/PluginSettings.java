@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.skep.api.SkepException;
-import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.support.ErrorValues;
 import org.skep.plugin.host.ExtensionRegistry.DeclaredSetting;
@@ -69,7 +68,6 @@ public record PluginSettings(String owner, ExtensionRegistry registry) {
             resources.add(resource.build());
         });
         store.update(tx -> {
-            new FeatureLevelCheck(tx).requireExtensions();
             for (String name : new TreeSet<>(resets)) {
                 String id = PluginResources.id(owner, PluginResources.SETTING, name);
                 if (!declared.containsKey(name) && tx.pluginResources().get(id).isEmpty()) {

@@ -3,7 +3,6 @@ package org.skep.plugin.host;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Control;
-import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.authz.StackView;
 import org.skep.protocol.control.ListRequest;
@@ -15,8 +14,6 @@ public record RemoteLeaderAccess(ManagerStore store, Control control) implements
 
     @Override
     public View view() throws InterruptedException {
-        // An older leader does not have the call.
-        new FeatureLevelCheck(localView()).requireExtensions();
         long index = control.leader()
                 .call(leader -> leader.getStateIndex(ListRequest.getDefaultInstance()))
                 .getIndex();

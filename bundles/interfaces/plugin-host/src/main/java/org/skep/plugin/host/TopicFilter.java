@@ -21,7 +21,7 @@ record TopicFilter(String owner, Set<Topic> topics) {
 
     /**
      * Calls the listener on the apply thread: at once, after each matching change, and when the swarm is created or its
-     * feature level or restore mode changes.
+     * restore mode changes.
      */
     Store.Watch watch(Store store, Consumer<Changes> listener) {
         Set<Kind> kinds = EnumSet.of(Kind.CLUSTER);
@@ -47,8 +47,7 @@ record TopicFilter(String owner, Set<Topic> topics) {
 
     private boolean matches(Change change) {
         if (change.before() instanceof Cluster before && change.after() instanceof Cluster after) {
-            return before.getFeatureLevel() != after.getFeatureLevel()
-                    || before.getRestoreMode() != after.getRestoreMode();
+            return before.getRestoreMode() != after.getRestoreMode();
         }
         if ((change.deleted() ? change.before() : change.after()) instanceof PluginResource resource) {
             return resource.getOwner().equals(owner) && !PluginResources.isEvents(resource);

@@ -20,7 +20,6 @@ import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.Topic;
 import org.skep.control.server.ManagerFixture;
 import org.skep.protocol.Cluster;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.extension.ControllerStatus;
 import org.skep.store.loop.Loop;
 import org.skep.store.loop.ThreadLoops;
@@ -73,14 +72,13 @@ class ControllerRunnerTest {
         loop.close();
     }
 
-    private void createCluster(int featureLevel) {
-        manager.store.write(tx -> tx.create(
-                Cluster.newBuilder().setId("c").setFeatureLevel(featureLevel).build()));
+    private void createCluster() {
+        manager.store.write(tx -> tx.create(Cluster.newBuilder().setId("c").build()));
     }
 
     @Test
     void hungCallLosesItsWritesAndIsRestartedWhenItReturns() throws Exception {
-        createCluster(FeatureLevel.KNOWN);
+        createCluster();
         runner.start(manager.store);
         Swarm hung = calls.take();
         hung.update(tx -> tx.event("early", "", Map.of()));
@@ -104,7 +102,7 @@ class ControllerRunnerTest {
 
     @Test
     void leaderChangeDoesNotWaitForARunningCall() throws Exception {
-        createCluster(FeatureLevel.KNOWN);
+        createCluster();
         runner.start(manager.store);
         Swarm deposed = calls.take();
 
@@ -116,21 +114,5 @@ class ControllerRunnerTest {
         finishCall.release();
         assertThat(calls.take()).isNotSameAs(deposed);
         assertThat(interruptedAtStart).hasValue(0);
-    }
-
-    @Test
-    void waitsUntilAllManagersSupportResources() throws Exception {
-        createCluster(FeatureLevel.EXTENSIONS - 1);
-        runner.start(manager.store);
-        Semaphore idle = new Semaphore(0);
-        loop.execute(idle::release);
-        idle.acquire();
-        assertThat(calls).isEmpty();
-
-        manager.store.write(tx -> tx.update(tx.cluster().orElseThrow().toBuilder()
-                .setFeatureLevel(FeatureLevel.EXTENSIONS)
-                .build()));
-
-        assertThat(calls.take().view().id()).isEqualTo("c");
     }
 }

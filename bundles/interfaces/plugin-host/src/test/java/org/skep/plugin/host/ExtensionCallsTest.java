@@ -150,19 +150,6 @@ class ExtensionCallsTest {
     }
 
     @Test
-    void refusesResourcesWhileAManagerIsOlder() {
-        managers.store()
-                .write(tx -> tx.update(tx.cluster().orElseThrow().toBuilder()
-                        .setFeatureLevel(1)
-                        .build()));
-
-        assertRefused(
-                "OLDER_MANAGERS",
-                "resources and settings of plug-ins",
-                () -> swarm.update(tx -> tx.put(NOTES, "a", new Note(""))));
-    }
-
-    @Test
     void statusOmitsSecretSettings() throws Exception {
         control.leader()
                 .call(leader -> leader.setPluginSettings(settings()

@@ -3,14 +3,12 @@ package org.skep.control.status;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.OnDemandJobs;
-import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -20,14 +18,6 @@ import org.skep.protocol.control.TaskCounts;
 public final class ServiceTasks {
 
     private ServiceTasks() {}
-
-    /** Like {@link #count(Collection, Function, Collection)}, for the tasks of all services in one list. */
-    public static List<TaskCounts> count(Collection<Service> services, List<Task> tasks, Collection<Node> nodes) {
-        Map<String, List<Task>> tasksByService = tasks.stream()
-                .filter(task -> !PreStartSteps.isStep(task))
-                .collect(Collectors.groupingBy(Task::getServiceId));
-        return count(services, id -> tasksByService.getOrDefault(id, List.of()), nodes);
-    }
 
     /**
      * Returns the counts of each service. Omits running tasks on nodes that are down, because the actual state of these

@@ -29,7 +29,12 @@ class ServiceTasksTest {
                 running("web").build(),
                 running("backup").setJobIteration(Version.newBuilder()).build());
 
-        assertThat(ServiceTasks.count(List.of(web, backup.build()), tasks, List.of(LOST)))
+        assertThat(ServiceTasks.count(
+                        List.of(web, backup.build()),
+                        id -> tasks.stream()
+                                .filter(task -> task.getServiceId().equals(id))
+                                .toList(),
+                        List.of(LOST)))
                 .extracting(TaskCounts::getRunning)
                 .containsExactly(0L, 1L);
     }

@@ -1,6 +1,5 @@
 package org.skep.control.client;
 
-import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -11,12 +10,10 @@ import io.grpc.MethodDescriptor;
 import org.skep.control.access.Principal;
 import org.skep.control.access.UserRules;
 import org.skep.control.server.authz.CallAuthorization;
-import org.skep.control.server.endpoint.LocalControl;
 import org.skep.protocol.access.CallerIdentity;
 
 /** Sends the identity of a user with every call. */
-record CallerInterceptor(Principal caller, boolean limited, LocalNodeInfo node, LocalControl local)
-        implements ClientInterceptor {
+record CallerInterceptor(Principal caller, boolean limited, LocalNodeInfo node) implements ClientInterceptor {
 
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
@@ -31,12 +28,6 @@ record CallerInterceptor(Principal caller, boolean limited, LocalNodeInfo node, 
             public void start(Listener<A> listener, Metadata headers) {
                 headers.put(CallAuthorization.HEADER, identity);
                 super.start(listener, headers);
-            }
-
-            @Override
-            public void sendMessage(Q request) {
-                local.authorizeForOlderLeader(caller, (Message) request);
-                super.sendMessage(request);
             }
         };
     }

@@ -145,7 +145,7 @@ public final class ControlClient implements Control {
     @Override
     public SwarmPlugins plugins() {
         return new SwarmPlugins(
-                leader(), PluginValidator::check, jar -> local().plugins().replicate(jar), local::predatesExtensions);
+                leader(), PluginValidator::check, jar -> local().plugins().replicate(jar));
     }
 
     @Override
@@ -186,9 +186,7 @@ public final class ControlClient implements Control {
     /** Returns the client for exec, stats and top. */
     @Override
     public TaskAccess taskAccess() {
-        Optional<Principal> caller = user();
-        return new TaskAccessClient(
-                leader(), call -> caller.ifPresent(user -> local.authorizeForOlderLeader(user, call)));
+        return new TaskAccessClient(leader());
     }
 
     @Override
@@ -230,8 +228,8 @@ public final class ControlClient implements Control {
 
     @Override
     public LeaderStub leader() {
-        return user().map(caller -> new LeaderStub(leader.stub()
-                        .withInterceptors(new CallerInterceptor(caller, scope().isLimited(), node, local))))
+        return user().map(caller -> new LeaderStub(
+                        leader.stub().withInterceptors(new CallerInterceptor(caller, scope().isLimited(), node))))
                 .orElseGet(() -> new LeaderStub(leader.stub().withInterceptors(CallAuthorization.asDaemon())));
     }
 

@@ -5,7 +5,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.LeaderStub;
@@ -29,15 +28,12 @@ import org.skep.rpc.RpcExchange;
 /**
  * Implements {@link TaskAccess} (exec, stats and top for tasks) with calls to the leader. A running exec session ends if the
  * leader that serves the session is lost.
- *
- * @param precheck authorizes an exec call on this manager before the call is sent
  */
-record TaskAccessClient(LeaderStub api, Consumer<ExecCall> precheck) implements TaskAccess {
+record TaskAccessClient(LeaderStub api) implements TaskAccess {
 
     @Override
     public int exec(ExecStart start, Requester by, Console console) throws InterruptedException {
         ExecCall call = ExecCall.newBuilder().setStart(start).setBy(by).build();
-        precheck.accept(call);
         Inbox<ExecAnswer> responses = new Inbox<>();
         MessageSink<ExecMessage> requests =
                 RpcExchange.call(api.stub().getChannel(), ControlGrpc.getExecMethod(), CallOptions.DEFAULT, responses);

@@ -43,7 +43,7 @@ public record FeatureLevelCheck(View view) {
      *
      * @param feature the name of the feature, in the plural, for the error message
      */
-    public void require(int requiredLevel, String feature) {
+    private void require(int requiredLevel, String feature) {
         if (level() >= requiredLevel) {
             return;
         }
@@ -67,15 +67,7 @@ public record FeatureLevelCheck(View view) {
         }
     }
 
-    public boolean supports(int requiredLevel) {
-        return level() >= requiredLevel;
-    }
-
     private int level() {
         return view.cluster().map(Cluster::getFeatureLevel).orElse(FeatureLevel.KNOWN);
-    }
-
-    public void requireExtensions() {
-        require(FeatureLevel.EXTENSIONS, "resources and settings of plug-ins");
     }
 }

@@ -26,9 +26,12 @@ import org.skep.protocol.Node;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.access.AccessAnswer;
 import org.skep.protocol.access.SwarmUser;
 import org.skep.protocol.access.UserChange;
+import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.revision.Requester;
+import org.skep.protocol.session.Inbox;
 
 /** Two managers with a user for each role. Calls go through the manager that is not the leader. */
 @Timeout(60)
@@ -44,6 +47,8 @@ public abstract class AuthorizationTestBase {
     final FakeNodes nodes = new FakeNodes();
     protected final Control control = managers.get("b").control;
 
+    volatile boolean nodesConfirmUsers = true;
+
     public interface Call {
         void make(Control control) throws InterruptedException;
     }
@@ -51,7 +56,15 @@ public abstract class AuthorizationTestBase {
     @BeforeEach
     protected void start() {
         managers.electLeader("a");
-        managers.get("a").local.broker(nodes);
+        managers.get("a").local.broker((nodeId, request, responses) -> {
+            if (!request.hasAccess() || !nodesConfirmUsers) {
+                return nodes.ask(nodeId, request, responses);
+            }
+            responses.take(FromNode.newBuilder()
+                    .setAccess(AccessAnswer.getDefaultInstance())
+                    .build());
+            return new Inbox<>();
+        });
         for (Role role : Role.values()) {
             control.leader()
                     .call(leader -> leader.changeUser(UserChange.newBuilder()

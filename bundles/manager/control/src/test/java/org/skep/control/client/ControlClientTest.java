@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.control.testing.Users.ANN;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.time.Duration;
@@ -23,12 +22,13 @@ import org.skep.api.node.ManagerStart;
 import org.skep.control.ServiceChanges;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.ContainerSpec;
+import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Node;
 import org.skep.protocol.ReplicatedService;
-import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.control.Managers;
+import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.rpc.RemoteErrors;
 
@@ -127,30 +127,26 @@ class ControlClientTest {
 
     @Test
     void rejectsFeatureUnsupportedByOlderManager() {
-        setFeatureLevel("a", 1);
-        setFeatureLevel("b", 1);
+        setFeatureLevel("a", FeatureLevel.KNOWN);
+        setFeatureLevel("b", FeatureLevel.KNOWN);
+        setFeatureLevel("c", FeatureLevel.KNOWN - 1);
         managers.store()
                 .write(tx -> tx.update(tx.cluster().orElseThrow().toBuilder()
-                        .setFeatureLevel(0)
+                        .setFeatureLevel(FeatureLevel.KNOWN - 1)
                         .build()));
-        ServiceSpec.Builder secretive = spec("web").toBuilder();
-        secretive.getTaskBuilder().getContainerBuilder().addSecretsBuilder().setSecretName("key");
+        Callable<?> newCall = () -> b.control
+                .leader()
+                .call(leader -> leader.updateVolume(UpdateVolumeRequest.newBuilder()
+                        .setReference("missing")
+                        .setService("web")
+                        .setStartEmpty(true)
+                        .build()));
 
-        assertRefused("OLDER_MANAGERS", "Skep on host-c does not support secrets yet", () -> b.control
-                .services()
-                .create(secretive.build(), ANN));
-        assertRefused("OLDER_MANAGERS", "Skep on host-c does not support stacks yet", () -> a.control
-                .stacks()
-                .deploy("shop", StackSpec.getDefaultInstance(), false, ANN));
+        assertRefused("OLDER_MANAGERS", "Skep on host-c does not support the data of one service yet", newCall);
         b.control.services().create(spec("web"), ANN);
 
-        setFeatureLevel("c", 1);
-        b.control
-                .secrets()
-                .create(SecretSpec.newBuilder()
-                        .setAnnotations(Annotations.newBuilder().setName("key"))
-                        .setData(ByteString.copyFromUtf8("x"))
-                        .build());
+        setFeatureLevel("c", FeatureLevel.KNOWN);
+        assertRefused("NOT_FOUND", "missing", newCall);
     }
 
     private void setFeatureLevel(String id, int setFeatureLevel) {

@@ -75,18 +75,6 @@ class FollowerTaskListTest {
                 .isEqualTo(1);
     }
 
-    @Test
-    void followerCountsTasksThatOlderLeaderSends() {
-        Task task = createRunningTask();
-        managers.get("a")
-                .serve(new RespondWith(
-                        List.of(task, task.toBuilder().setId("t2").build())));
-        managers.electLeader("a");
-
-        assertThat(managers.get("b").control.tasks().counts().get("s1").getRunning())
-                .isEqualTo(2);
-    }
-
     private Task createRunningTask() {
         Task task = Task.newBuilder()
                 .setId("t1")

@@ -65,7 +65,7 @@ class PrincipalRequiredTest {
     }
 
     @Test
-    void theLeaderAcceptsACallWithoutAPrincipalOnlyDuringAnUpgrade() {
+    void theLeaderRefusesACallWithoutAPrincipal() {
         managers.get("a").serve(new ServerInterceptor() {
             @Override
             public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -74,15 +74,7 @@ class PrincipalRequiredTest {
                 return next.startCall(call, headers);
             }
         });
-        Control older = managers.get("b").control;
-        assertThatThrownBy(() -> older.nodes().list())
+        assertThatThrownBy(() -> managers.get("b").control.nodes().list())
                 .hasMessage(Principal.missing().getMessage());
-
-        managers.store()
-                .write(tx -> tx.update(tx.cluster().orElseThrow().toBuilder()
-                        .setFeatureLevel(3)
-                        .build()));
-
-        assertThat(older.nodes().list()).hasSize(2);
     }
 }

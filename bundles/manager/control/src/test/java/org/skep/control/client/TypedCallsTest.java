@@ -132,10 +132,9 @@ class TypedCallsTest {
                 call(
                         "UpdateService id: \"x\" version { index: 4 } spec { task { force_update: 3 } } " + by,
                         a -> new Services(a).update("x", 4, spec, ANN)),
-                call(
-                        "RollbackService id: \"x\" version { index: 4 } revision: 2 " + by + " force: true",
-                        a -> new Services(a).rollback("x", 4, OptionalLong.of(2), ANN)),
-                call("RollbackService id: \"x\" version { index: 4 } " + by + " force: true", a -> new Services(a)
+                call("RollbackService id: \"x\" version { index: 4 } revision: 2 " + by, a -> new Services(a)
+                        .rollback("x", 4, OptionalLong.of(2), ANN)),
+                call("RollbackService id: \"x\" version { index: 4 } " + by, a -> new Services(a)
                         .rollback("x", 4, OptionalLong.empty(), ANN)),
                 call("ListTasks", a -> new Tasks(a).list()),
                 call("ListTasksOfService reference: \"x\"", a -> new Tasks(a).ofService("x")),
@@ -181,11 +180,10 @@ class TypedCallsTest {
                 call("UpdateSecret id: \"x\" after: 4 rollback_to: 0 " + by, a -> new ContentsClient<>(
                                 a, ContentMethods.SECRETS)
                         .rollback("x", 4, OptionalLong.empty(), ANN)),
-                call("ListPlugins", a -> new SwarmPlugins(a, PluginValidator::check, TypedCallsTest::file, () -> false)
-                        .list()),
+                call("ListPlugins", a -> new SwarmPlugins(a, PluginValidator::check, TypedCallsTest::file).list()),
                 call(
                         "GetPlugin reference: \"x\"",
-                        a -> new SwarmPlugins(a, PluginValidator::check, TypedCallsTest::file, () -> false).get("x")),
+                        a -> new SwarmPlugins(a, PluginValidator::check, TypedCallsTest::file).get("x")),
                 call(
                         "Login registry: \"x\" credentials: \"y\"",
                         a -> done(() -> new Registries(a, () -> {}).login("x", "y"))),
@@ -230,23 +228,22 @@ class TypedCallsTest {
     @Test
     void replicatesOnlyValidPluginJars() {
         List<byte[]> copied = new ArrayList<>();
-        SwarmPlugins plugins = new SwarmPlugins(
-                api,
-                PluginValidator::check,
-                jar -> {
-                    copied.add(jar);
-                    return file(jar);
-                },
-                () -> false);
+        SwarmPlugins plugins = new SwarmPlugins(api, PluginValidator::check, jar -> {
+            copied.add(jar);
+            return file(jar);
+        });
         SwarmPlugin wanted =
                 SwarmPlugin.newBuilder().setName("x").setBundle("b").build();
         plugins.change(List.of(wanted), List.of(new byte[3]));
-        assertThat(requests).containsExactly("ListPlugins", "CreatePlugin name: \"x\" bundle: \"b\" file { size: 3 }");
+        assertThat(requests)
+                .containsExactly("ListPlugins", "ChangePlugins plugins { name: \"x\" bundle: \"b\" file { size: 3 } }");
 
         SwarmPlugin present = wanted.toBuilder().setId("i").build();
         answers.put("ListPlugins", PluginList.newBuilder().addPlugins(present).build());
         plugins.change(List.of(present), List.of(new byte[4]));
-        assertThat(requests).last().isEqualTo("UpdatePlugin id: \"i\" name: \"x\" bundle: \"b\" file { size: 4 }");
+        assertThat(requests)
+                .last()
+                .isEqualTo("ChangePlugins plugins { id: \"i\" name: \"x\" bundle: \"b\" file { size: 4 } }");
         assertThatThrownBy(() -> plugins.change(List.of(wanted), List.of(new byte[5])))
                 .hasMessageContaining("plugin x already exists");
         assertThat(copied).hasSize(2);

@@ -46,8 +46,8 @@ public final class AssignmentSet {
     private NodeAccess access = NodeAccess.getDefaultInstance();
     private long lastMessageNumber;
 
-    public AssignmentSet(String nodeId, int featureLevel, PendingTopology pendingTopology) {
-        this.resources = new DeliveredResources(featureLevel);
+    public AssignmentSet(String nodeId, boolean takesResources, PendingTopology pendingTopology) {
+        this.resources = new DeliveredResources(takesResources);
         this.nodeId = nodeId;
         this.pendingTopology = pendingTopology;
     }

@@ -9,7 +9,6 @@ import java.util.Set;
 import org.skep.protocol.Assignment;
 import org.skep.protocol.AssignmentChange;
 import org.skep.protocol.AssignmentChange.AssignmentAction;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.extension.PluginResource;
 import org.skep.store.Change;
 import org.skep.store.View;
@@ -17,13 +16,13 @@ import org.skep.store.View;
 /** Tracks the resources of plug-ins that were sent to one node. */
 public final class DeliveredResources {
 
-    /** A node with an older version of Skep, or with dockerd, cannot use the resources, which may contain secrets. */
+    /** A node that is too old, or that runs dockerd, cannot use the resources, which may contain secrets. */
     private final boolean supported;
 
     private final Set<String> sentIds = new HashSet<>();
 
-    DeliveredResources(int nodeFeatureLevel) {
-        this.supported = nodeFeatureLevel >= FeatureLevel.EXTENSIONS;
+    DeliveredResources(boolean supported) {
+        this.supported = supported;
     }
 
     /** @param object any object of the store, or null */

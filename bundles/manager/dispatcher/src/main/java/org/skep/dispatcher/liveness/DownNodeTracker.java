@@ -14,7 +14,6 @@ import java.util.function.Supplier;
 import org.skep.api.SkepException;
 import org.skep.dispatcher.session.HeartbeatTimeouts;
 import org.skep.protocol.Cluster;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.NodeStatus.State;
@@ -185,9 +184,6 @@ public final class DownNodeTracker {
 
     /** Stores the changed results of the baseline probes of the connected nodes, for the next leader. */
     public void storeProbeResults(View view, Set<String> connected) throws InterruptedException {
-        if (view.cluster().map(Cluster::getFeatureLevel).orElse(0) < FeatureLevel.STORED_PROBES) {
-            return;
-        }
         Map<String, String> changed = new HashMap<>();
         for (String nodeId : connected) {
             view.nodes().get(nodeId).ifPresent(node -> {

@@ -30,6 +30,7 @@ import org.skep.protocol.Node;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.SessionMessage;
 import org.skep.protocol.Task;
+import org.skep.protocol.upgrade.PreviousRelease;
 import org.skep.store.Change;
 import org.skep.store.Consensus.Member;
 import org.skep.store.Kind;
@@ -208,10 +209,16 @@ public final class SessionRegistry implements Reconciler {
         });
         batch.forEach(pendingRegistrations::remove);
         for (NodeSession session : batch) {
-            if (existingNodeIds.contains(session.nodeId())) {
-                activate(session);
-            } else {
+            if (!existingNodeIds.contains(session.nodeId())) {
                 session.end(CloseReason.unknownNode(session.nodeId()));
+            } else if (store.view()
+                    .nodes()
+                    .get(session.nodeId())
+                    .filter(session::isRefused)
+                    .isPresent()) {
+                session.end(CloseReason.joinRefused(PreviousRelease.problem(session.description())));
+            } else {
+                activate(session);
             }
         }
     }

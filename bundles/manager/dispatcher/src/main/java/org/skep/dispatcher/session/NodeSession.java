@@ -23,7 +23,9 @@ import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.SessionMessage;
 import org.skep.protocol.SubscriptionMessage;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.reach.ReachRequest;
+import org.skep.protocol.upgrade.PreviousRelease;
 import org.skep.store.Change;
 import org.skep.store.View;
 import org.slf4j.Logger;
@@ -36,6 +38,8 @@ import org.slf4j.LoggerFactory;
 public final class NodeSession {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeSession.class);
+
+    private static final String JOIN_REFUSED = "the join was refused";
 
     private final String id = Ids.random();
     private final String nodeId;
@@ -118,7 +122,17 @@ public final class NodeSession {
         peer = from;
     }
 
-    /** Returns the node object, marked READY and updated with this session's description and addresses. */
+    public boolean isTooOld() {
+        return PreviousRelease.isTooOld(description);
+    }
+
+    /** Whether the node is too old, and has never had a session. A member keeps its session, for the sake of its tasks. */
+    public boolean isRefused(Node node) {
+        return isTooOld()
+                && (!node.hasDescription() || node.getStatus().getMessage().equals(JOIN_REFUSED));
+    }
+
+    /** Returns the node object, marked READY unless the node is refused, and updated with this session's description and addresses. */
     public Node toRegisteredNode(Node node) {
         NodeStatus.Builder status = node.getStatus().toBuilder()
                 .setState(NodeStatus.State.READY)
@@ -128,6 +142,14 @@ public final class NodeSession {
             status.setAddr(peer.address());
         }
         Node.Builder ready = node.toBuilder().setDescription(description).setStatus(status);
+        if (isTooOld()) {
+            // A node with a problem keeps its tasks, and gets no new tasks or volumes.
+            ready.getDescriptionBuilder().setProblem(PreviousRelease.problem(description));
+            if (isRefused(node)) {
+                return ready.setStatus(status.setState(NodeStatus.State.DOWN).setMessage(JOIN_REFUSED))
+                        .build();
+            }
+        }
         if (node.getRole() == NodeRole.NODE_ROLE_MANAGER
                 && !peer.managerAddress().isEmpty()) {
             ready.setManagerStatus(node.getManagerStatus().toBuilder().setAddr(peer.managerAddress()));
@@ -150,7 +172,10 @@ public final class NodeSession {
     /** Replaces the stream of assignments. The new stream starts with the full set. */
     public void setAssignmentStream(MessageStream<AssignmentsMessage> messageStream) {
         assignments.ifPresent(old -> old.messageStream.end(CloseReason.replaced()));
-        assignments = Optional.of(new AssignmentStream(nodeId, description.getFeatureLevel(), topology, messageStream));
+        boolean takesResources = !isTooOld()
+                && !StockEngine.runsOn(
+                        Node.newBuilder().setDescription(description).build());
+        assignments = Optional.of(new AssignmentStream(nodeId, takesResources, topology, messageStream));
     }
 
     public void removeAssignmentStream(MessageStream<AssignmentsMessage> messageStream) {
@@ -302,12 +327,12 @@ public final class NodeSession {
 
         AssignmentStream(
                 String nodeId,
-                int featureLevel,
+                boolean takesResources,
                 NetworkTopology topology,
                 MessageStream<AssignmentsMessage> messageStream) {
             this.messageStream = messageStream;
             this.pendingTopology = new PendingTopology(nodeId, topology);
-            this.assignments = new AssignmentSet(nodeId, featureLevel, pendingTopology);
+            this.assignments = new AssignmentSet(nodeId, takesResources, pendingTopology);
         }
 
         void reset() {

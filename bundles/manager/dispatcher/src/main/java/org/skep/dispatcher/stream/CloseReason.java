@@ -25,6 +25,10 @@ public record CloseReason(Status.Code code, String reason) {
         return new CloseReason(Status.Code.NOT_FOUND, "node " + nodeId + " was removed from the swarm");
     }
 
+    public static CloseReason joinRefused(String reason) {
+        return new CloseReason(Status.Code.PERMISSION_DENIED, reason);
+    }
+
     public static CloseReason heartbeatTimeout(String nodeId) {
         return new CloseReason(Status.Code.ABORTED, "heartbeat timeout for node " + nodeId);
     }

@@ -6,7 +6,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.skep.dispatcher.FakeWorker;
 import org.skep.dispatcher.LocalSessionFixture;
-import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.EngineDescription;
+import org.skep.protocol.NodeDescription;
 import org.skep.protocol.extension.PluginResources;
 import org.skep.store.Kind;
 
@@ -31,8 +32,13 @@ class DeliveredResourcesTest extends LocalSessionFixture {
     void sendsOnlyDeliveredResourcesAndOnlyToNodesThatSupportThem() {
         createResource("first", true);
         createResource("private", false);
-        FakeWorker current = new FakeWorker(dispatcher, "n1", FeatureLevel.EXTENSIONS);
-        FakeWorker older = worker("n2");
+        FakeWorker current = worker("n1");
+        FakeWorker dockerd = new FakeWorker(
+                dispatcher,
+                "n2",
+                NodeDescription.newBuilder()
+                        .setEngine(EngineDescription.newBuilder().setEngineVersion("28.0.0"))
+                        .build());
 
         createResource("second", true);
         createResource("other", false);
@@ -49,6 +55,6 @@ class DeliveredResourcesTest extends LocalSessionFixture {
                         "UPDATE p/route/second",
                         "REMOVE p/route/first",
                         "REMOVE p/route/second");
-        assertThat(received(older)).isEmpty();
+        assertThat(received(dockerd)).isEmpty();
     }
 }

@@ -255,9 +255,7 @@ class DrainTest {
     @Test
     void pullThatNeverEndsBlocksTheDrain() {
         create(1, UpdateOrder.STOP_FIRST, 1);
-        swarm.changeNode(
-                "n2",
-                node -> node.setDescription(node.getDescription().toBuilder().setFeatureLevel(4)));
+        swarm.pulls.manual = true;
         swarm.drain("n1");
         swarm.advance(Duration.ofMinutes(11));
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.orchestrator.OrchestratorFixture;
+import org.skep.protocol.EngineDescription;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -28,11 +29,13 @@ class ImagePreparationTest {
     private List<Task> oldTasks;
 
     private void update(ServiceSpec.Builder spec, String... nodes) {
+        swarm.pulls.manual = true;
         for (String id : nodes) {
             swarm.node(
                     id,
                     node -> node.setDescription(node.getDescription().toBuilder()
-                            .setFeatureLevel(id.equals("older") ? 3 : 4)
+                            .setEngine(EngineDescription.newBuilder()
+                                    .setEngineVersion(id.equals("dockerd") ? "28.0.0" : ""))
                             .addLocalImages(id.equals("x") ? "v2:latest" : "other:1")));
         }
         swarm.create(spec);
@@ -119,8 +122,8 @@ class ImagePreparationTest {
     }
 
     @Test
-    void waitsNeitherForOlderNodesNorForLostNodes() {
-        update(global("web"), "a", "older");
+    void waitsNeitherForDockerdNorForLostNodes() {
+        update(global("web"), "a", "dockerd");
         assertThat(swarm.pulls.open).containsOnlyKeys("a");
         swarm.down("a");
         swarm.advance(Duration.ofSeconds(1));

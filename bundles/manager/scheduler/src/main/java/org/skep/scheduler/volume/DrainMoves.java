@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Ids;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
@@ -21,6 +20,7 @@ import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.InvalidConstraintException;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
 import org.skep.scheduler.index.NodeIndex;
@@ -162,9 +162,11 @@ public final class DrainMoves {
                 .setFromNodeId(source.getId())
                 .setDrain(true)
                 .setError(last.getError());
-        Optional<String> obstacle = findVersionObstacle(source, view).or(() -> tasks.stream()
-                .flatMap(task -> new DrainRules(view).findMoveObstacle(task, source.getId()).stream())
-                .min(Comparator.naturalOrder()));
+        Optional<String> obstacle = StockEngine.runsOn(source)
+                ? Optional.of("the node runs dockerd, which cannot move volumes")
+                : tasks.stream()
+                        .flatMap(task -> new DrainRules(view).findMoveObstacle(task, source.getId()).stream())
+                        .min(Comparator.naturalOrder());
         List<SourceCheck> checks = new ArrayList<>();
         for (Task task : tasks) {
             searches.find(task, view.nodes().all(), obstacle.isEmpty() ? SourceCheck.names(view, task) : Set.of())
@@ -206,22 +208,6 @@ public final class DrainMoves {
         needsRetry = true;
     }
 
-    /** An older manager that becomes the leader would start the task in the middle of the move. */
-    private static Optional<String> findVersionObstacle(Node source, View view) {
-        if (!canMove(source)) {
-            return Optional.of("Skep on the node is too old to move volumes");
-        }
-        return view.cluster()
-                        .filter(cluster -> cluster.getFeatureLevel() < FeatureLevel.VOLUME_DATA)
-                        .isPresent()
-                ? Optional.of("volumes cannot move until all managers are upgraded")
-                : Optional.empty();
-    }
-
-    private static boolean canMove(Node node) {
-        return node.getDescription().getFeatureLevel() >= FeatureLevel.VOLUME_DATA;
-    }
-
     /** Returns the suitable nodes, those with the fewest tasks first. After a failed move, all are tried in turn. */
     private List<PlacementNode> destinations(List<Volume> group, List<Task> tasks, View view) {
         VolumeMove last = group.get(0).getMove();
@@ -239,7 +225,7 @@ public final class DrainMoves {
             return List.of();
         }
         return index.all().stream()
-                .filter(node -> canMove(node.node()))
+                .filter(node -> !StockEngine.runsOn(node.node()))
                 .filter(node -> requirements.stream().allMatch(required -> NodeFilter.findRejecting(node, required)
                         .isEmpty()))
                 .filter(node -> group.stream()

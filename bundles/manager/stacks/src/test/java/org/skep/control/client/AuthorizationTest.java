@@ -1,14 +1,9 @@
 package org.skep.control.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,17 +18,14 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.skep.api.ErrorCodes;
-import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.control.Control;
 import org.skep.control.LeaderStub;
 import org.skep.control.Stacks;
 import org.skep.control.TaskAccess;
 import org.skep.control.access.UserRules;
-import org.skep.control.server.authz.CallAuthorization;
 import org.skep.control.server.network.FakeOverlayDriver;
 import org.skep.protocol.Driver;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Mount;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.Node;
@@ -234,7 +226,7 @@ class AuthorizationTest extends AuthorizationTestBase {
 
     /** Every way to change what such a service runs. */
     @ParameterizedTest
-    @CsvSource({"restricted", "privileged", "older leader"})
+    @CsvSource({"restricted", "privileged"})
     void anOperatorOnlyScalesAServiceWithHostAccess(String kind) throws InterruptedException {
         String secret = control.secrets()
                 .create(SecretSpec.newBuilder()
@@ -255,10 +247,6 @@ class AuthorizationTest extends AuthorizationTestBase {
         control.services().create(spec, BY);
         givenTask(spec);
         restrict(kind.equals("restricted"));
-        if (kind.equals("older leader")) {
-            changeCluster(cluster -> cluster.setFeatureLevel(1));
-            managers.get("a").serve(new IgnoresCaller());
-        }
         ServiceSpec.Builder other = spec(access).toBuilder()
                 .setAnnotations(named("shop_web").toBuilder().putLabels(Stacks.LABEL, "shop"));
         StackSpec stack = StackSpec.newBuilder().addServices(other).build();
@@ -416,17 +404,6 @@ class AuthorizationTest extends AuthorizationTestBase {
         assertProtectsPrivilegedJob(onDemand, call);
     }
 
-    /** As a leader below feature level 2. */
-    private static final class IgnoresCaller implements ServerInterceptor {
-        @Override
-        public <Q, A> ServerCall.Listener<Q> interceptCall(
-                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-            headers.discardAll(CallAuthorization.HEADER);
-            headers.put(CallAuthorization.DAEMON_HEADER, "true");
-            return next.startCall(call, headers);
-        }
-    }
-
     @Test
     void restrictedOperatorCannotStartHostProcess() throws InterruptedException {
         restrict(true);
@@ -513,11 +490,8 @@ class AuthorizationTest extends AuthorizationTestBase {
 
     @Test
     void userChangeWaitsForNodesAndReportsUnconfirmedOnes() throws Exception {
-        changeNode("a", node -> node.getDescriptionBuilder().setFeatureLevel(FeatureLevel.KNOWN));
-        changeNode("b", node -> {
-            node.getDescriptionBuilder().setFeatureLevel(FeatureLevel.KNOWN);
-            node.getStatusBuilder().setState(NodeStatus.State.DOWN);
-        });
+        nodesConfirmUsers = false;
+        changeNode("b", node -> node.getStatusBuilder().setState(NodeStatus.State.DOWN));
 
         CompletableFuture<UserChangeResult> result = CompletableFuture.supplyAsync(() -> control.leader()
                 .call(leader -> leader.changeUser(UserChange.newBuilder()
@@ -540,8 +514,11 @@ class AuthorizationTest extends AuthorizationTestBase {
     }
 
     @Test
-    void userChangeWarnsAboutAnOldNodeButNotAboutAJoiningNode() {
-        changeNode("a", node -> node.getDescriptionBuilder().clearFeatureLevel());
+    void userChangeWarnsAboutDockerdButNotAboutAJoiningNode() {
+        changeNode("a", node -> node.getDescriptionBuilder()
+                .getEngineBuilder()
+                .clearPlugins()
+                .setEngineVersion("28.0.0"));
         changeNode("b", node -> node.clearDescription());
 
         UserChangeResult result = control.leader()
@@ -551,7 +528,7 @@ class AuthorizationTest extends AuthorizationTestBase {
                         .build()));
 
         assertThat(result.getWarningsList())
-                .containsExactly("node host-a has only local users: it does not run this version of Skep");
+                .containsExactly("node host-a has no users: it runs dockerd instead of skepd");
     }
 
     @Test
@@ -570,18 +547,5 @@ class AuthorizationTest extends AuthorizationTestBase {
                         .getType())
                 .isEqualTo("x509");
         assertThat(control.clusters().get().hasAccess()).isFalse();
-    }
-
-    @Test
-    void olderManagersKeepUsersLocal() {
-        changeCluster(cluster -> cluster.setFeatureLevel(1));
-
-        assertThatThrownBy(() -> control.leader()
-                        .call(leader -> leader.changeUser(UserChange.newBuilder()
-                                .setName("anna")
-                                .setAdd(SwarmUser.getDefaultInstance())
-                                .build())))
-                .isInstanceOfSatisfying(
-                        SkepException.class, e -> assertThat(e.code()).isEqualTo("OLDER_MANAGERS"));
     }
 }

@@ -1,7 +1,6 @@
 package org.skep.control.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -19,7 +18,6 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskSpec;
-import org.skep.protocol.access.SwarmUser;
 import org.skep.protocol.access.UserChange;
 import org.skep.protocol.access.UserLimits;
 import org.skep.protocol.revision.Revision;
@@ -226,17 +224,6 @@ class LimitedUserTest extends AuthorizationTestBase {
         routed.getAnnotationsBuilder().putLabels("skep.route", "other.test:80");
 
         assertThat(deploy(routed.build())).isEqualTo(FORBIDDEN);
-    }
-
-    @Test
-    void olderNodesDoNotAcceptTheUser() {
-        assertThat(managers.store().view().cluster().orElseThrow().getAccess().getUsersList())
-                .extracting(SwarmUser::getName)
-                .containsExactly("admin", "viewer");
-
-        changeCluster(cluster -> cluster.setFeatureLevel(2));
-        assertThatThrownBy(() -> limitTo("shop"))
-                .hasMessageContaining("does not support users that are limited to stacks");
     }
 
     @Test

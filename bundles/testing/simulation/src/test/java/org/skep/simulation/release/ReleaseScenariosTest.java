@@ -37,7 +37,6 @@ import org.skep.git.SyncController;
 import org.skep.ingress.route.Site;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Cluster;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Node;
 import org.skep.protocol.PortConfig;
@@ -49,7 +48,6 @@ import org.skep.protocol.UpdateConfig;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.access.UserRole;
 import org.skep.protocol.control.CreateServiceRequest;
-import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.revision.StackRelease.Result;
 import org.skep.protocol.stack.StackChange;
@@ -105,9 +103,11 @@ class ReleaseScenariosTest {
         return shop.history().get(0).getRelease();
     }
 
-    private void setFeatureLevel(int level) {
-        shop.swarm.store.write(tx -> tx.update(
-                tx.cluster().orElseThrow().toBuilder().setFeatureLevel(level).build()));
+    /** Releases that were stored below feature level 4 have no record. */
+    private void removeRecords() {
+        shop.swarm.store.write(tx -> shop.history()
+                .forEach(
+                        revision -> tx.update(revision.toBuilder().clearRecord().build())));
     }
 
     private static StackSpec.Builder withWeb(Facts files, Consumer<ServiceSpec.Builder> change) {
@@ -173,14 +173,14 @@ class ReleaseScenariosTest {
 
     @Test
     void historyWithoutRecordsSkipsTheRejectedCanary() throws InterruptedException {
-        setFeatureLevel(FeatureLevel.RELEASES);
         deploy(FIRST);
         deploy(CANARY);
+        removeRecords();
         shop.rollBackWeb(ADMIN);
         shop.swarm.settle();
         deploy(CANARY.with(Key.IMAGE, "good3").with(Key.API, "api"));
-        assertThat(shop.history()).noneMatch(Revision::hasRecord);
-        setFeatureLevel(FeatureLevel.KNOWN);
+        removeRecords();
+
         deploy(CANARY.with(Key.IMAGE, "good4").with(Key.API, "api"));
 
         rollBack();
@@ -192,14 +192,15 @@ class ReleaseScenariosTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.RELEASES, FeatureLevel.KNOWN})
-    void automaticRollbackGivesALimitedUserNoHostAccess(int level) throws InterruptedException {
-        setFeatureLevel(level);
+    @ValueSource(booleans = {false, true})
+    void automaticRollbackGivesALimitedUserNoHostAccess(boolean hasRecord) throws InterruptedException {
         deploy(FIRST.with(Key.AGENT, "agent"));
         shop.as(LIMITED).call(leader -> leader.removeService(LeaderStub.reference("shop_agent")));
         deploy(LIMITED, ShopFiles.stack(CANARY).setRollbackOnFailure(true));
+        if (!hasRecord) {
+            removeRecords();
+        }
         shop.updateContent(LIMITED, ContentMethods.CONFIGS, "shop_job", "script of ci");
-
         shop.rollBackWeb(LIMITED);
         shop.swarm.settle();
 
@@ -398,9 +399,9 @@ class ReleaseScenariosTest {
 
     @Test
     void releaseOfAnUnknownUserIsRolledBackWithoutHostAccess() throws InterruptedException {
-        setFeatureLevel(FeatureLevel.RELEASES);
         deploy(FIRST.with(Key.AGENT, "agent"));
         deploy(LIMITED, ShopFiles.stack(CANARY).setRollbackOnFailure(true));
+        removeRecords();
         Cluster.Builder cluster = shop.swarm.view().cluster().orElseThrow().toBuilder();
         cluster.getAccessBuilder().clearLimitedUsers();
         shop.swarm.store.write(tx -> tx.update(cluster.build()));
@@ -660,14 +661,13 @@ class ReleaseScenariosTest {
     @CsvSource({"true, secret2", "false, secret1"})
     void rollbackWithoutARecordKeepsOnlyARotationBeforeTheRelease(boolean rotated, String expected)
             throws InterruptedException {
-        setFeatureLevel(FeatureLevel.RELEASES);
         deploy(FIRST);
         if (rotated) {
             shop.updateContent(ADMIN, ContentMethods.SECRETS, "shop_secret", "secret2");
             shop.swarm.settle();
         }
         deploy(FIRST.with(Key.SECRET, "secret2").with(Key.IMAGE, "crash2"));
-        setFeatureLevel(FeatureLevel.KNOWN);
+        removeRecords();
 
         rollBack();
 

@@ -24,8 +24,7 @@ import org.skep.protocol.session.SessionMetadata;
 
 /**
  * Sends heartbeats to the manager during a session, at the interval that {@link HeartbeatInterval} derives from the manager's
- * heartbeat period. All heartbeats share one streaming call. If the manager does not implement the streaming call, each
- * heartbeat is a unary call. Thread-safe.
+ * heartbeat period. All heartbeats share one streaming call.  Thread-safe.
  */
 final class HeartbeatSender {
 
@@ -39,7 +38,6 @@ final class HeartbeatSender {
     private final Consumer<Status> onFailure;
 
     private volatile ClientCallStreamObserver<HeartbeatRequest> streamingCall;
-    private volatile boolean unaryFallback;
 
     // Written under this object's lock. The lock is never held during a gRPC call, because a callback may need the
     // session's lock.
@@ -105,13 +103,6 @@ final class HeartbeatSender {
 
     private void send() {
         // Responses are handled on the transport thread, because handling them does not block.
-        if (unaryFallback) {
-            DispatcherGrpc.newStub(channel)
-                    .withExecutor(Runnable::run)
-                    .withDeadlineAfter(period.toMillis(), TimeUnit.MILLISECONDS)
-                    .heartbeat(request, new ResponseObserver());
-            return;
-        }
         // Pulse.Beat is the streaming heartbeat call.
         if (streamingCall == null) {
             // Assign the field only after the call has started, because gRPC cannot cancel a call that has not started.
@@ -179,14 +170,7 @@ final class HeartbeatSender {
         public void onError(Throwable failure) {
             Status status = Status.fromThrowable(failure);
             synchronized (HeartbeatSender.this) {
-                // One unary heartbeat that times out does not end the session.
-                if (stopped || unaryFallback && status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-                    return;
-                }
-                if (status.getCode() == Status.Code.UNIMPLEMENTED && !unaryFallback) {
-                    unaryFallback = true;
-                    nextHeartbeat = reschedule(nextHeartbeat, HeartbeatSender.this::sendAndReschedule, Duration.ZERO);
-                } else {
+                if (!stopped) {
                     // Report the failure on the scheduler's thread, because onFailure may block the transport thread.
                     nextHeartbeat = reschedule(nextHeartbeat, () -> fail(status), Duration.ZERO);
                 }
@@ -195,11 +179,9 @@ final class HeartbeatSender {
 
         @Override
         public void onCompleted() {
-            if (!unaryFallback) {
-                onError(Status.ABORTED
-                        .withDescription("the manager ended the session")
-                        .asRuntimeException());
-            }
+            onError(Status.ABORTED
+                    .withDescription("the manager ended the session")
+                    .asRuntimeException());
         }
     }
 

@@ -165,8 +165,8 @@ public final class NodeDescriber {
         disk.percent().ifPresent(description::setDiskUsedPercent);
         runtime.ifPresent(present -> description.setProblem(
                 health.check(present.name(), !runtimeUnavailable, dataDirectories(), clock.instant())));
-        // Two Skep extensions: gives_files means that the node can deliver secrets and configs, and heeds_host means
-        // that the node applies a task's host settings, such as a port bound to one address.
+        // gives_files means that the node can deliver secrets and configs. Only leaders of version 0.6.0 read
+        // heeds_host.
         return description
                 .setHostname(config.hostname())
                 .setPlatform(Platform.newBuilder().setOs(info.os()).setArchitecture(info.architecture()))

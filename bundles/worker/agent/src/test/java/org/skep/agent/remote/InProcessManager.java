@@ -61,7 +61,6 @@ final class InProcessManager implements AutoCloseable {
     volatile boolean silentReader;
     volatile boolean withoutLogs;
     volatile boolean withoutQuestions;
-    volatile boolean callForEachBeat;
 
     /** The heartbeat timeout. Heartbeats are sent five times per period. */
     volatile int periodSeconds = 10;
@@ -162,9 +161,6 @@ final class InProcessManager implements AutoCloseable {
     private final class HeartbeatService extends PulseGrpc.PulseImplBase {
         @Override
         public StreamObserver<HeartbeatRequest> beat(StreamObserver<HeartbeatResponse> responses) {
-            if (callForEachBeat) {
-                return super.beat(responses);
-            }
             beatCalls.incrementAndGet();
             ((ServerCallStreamObserver<HeartbeatResponse>) responses).setOnCancelHandler(() -> {});
             return new StreamObserver<>() {

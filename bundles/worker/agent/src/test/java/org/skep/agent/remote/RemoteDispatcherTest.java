@@ -29,13 +29,13 @@ import org.skep.api.node.KnownManagers;
 import org.skep.api.node.NodeAddresses;
 import org.skep.api.node.NodeFacts;
 import org.skep.protocol.AssignmentsMessage;
-import org.skep.protocol.DispatcherGrpc;
 import org.skep.protocol.LogMessage;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.PublishLogsMessage;
 import org.skep.protocol.SessionMessage;
 import org.skep.protocol.SubscriptionMessage;
 import org.skep.protocol.UpdateTaskStatusRequest.TaskStatusUpdate;
+import org.skep.protocol.pulse.PulseGrpc;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
@@ -103,7 +103,7 @@ class RemoteDispatcherTest {
     private final class Broken implements ClientInterceptor {
         @Override
         public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-            if (heartbeatsBroken && method.equals(DispatcherGrpc.getHeartbeatMethod())) {
+            if (heartbeatsBroken && method.equals(PulseGrpc.getBeatMethod())) {
                 throw new IllegalStateException("no connection can be made");
             }
             return next.newCall(method, options);
@@ -246,19 +246,6 @@ class RemoteDispatcherTest {
     }
 
     @Test
-    void fallsBackToUnaryHeartbeats() {
-        manager.periodSeconds = 1;
-        manager.callForEachBeat = true;
-        open();
-        eventually("several heartbeats", () -> manager.beatCalls.get() > 2);
-        assertThat(events.closed).isEmpty();
-
-        manager.frozen = true;
-        eventually("the session ends", () -> !events.closed.isEmpty());
-        assertThat(events.closed).containsExactly("the manager does not answer");
-    }
-
-    @Test
     void endsSessionWhenManagerStopsResponding() {
         manager.periodSeconds = 1;
         open();
@@ -270,12 +257,10 @@ class RemoteDispatcherTest {
 
     @Test
     void endsSessionWhenHeartbeatCannotBeSent() {
-        manager.periodSeconds = 1;
-        manager.callForEachBeat = true;
-        open();
-        eventually("a heartbeat", () -> manager.beats.size() > 1);
         heartbeatsBroken = true;
+        open();
         eventually("the session ends", () -> !events.closed.isEmpty());
+        assertThat(events.closed).doesNotContain("the manager does not answer");
     }
 
     @Test

@@ -13,13 +13,13 @@ import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.NodeFanOut;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.extension.PluginQuery;
 import org.skep.protocol.extension.PluginQueryResult;
 import org.skep.protocol.extension.PluginQueryResultList;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.store.View;
 
@@ -59,8 +59,8 @@ public final class NodeQueryOperations implements ControlMethods {
             Optional<Node> node = view.nodes().get(id);
             if (node.isEmpty()) {
                 results.put(id, failure("node " + id + " is not in the swarm"));
-            } else if (node.get().getDescription().getFeatureLevel() < FeatureLevel.NODE_QUERIES) {
-                results.put(id, failure("node " + Names.of(node.get()) + " runs an older version of Skep"));
+            } else if (StockEngine.runsOn(node.get())) {
+                results.put(id, failure("node " + Names.of(node.get()) + " runs dockerd instead of skepd"));
             } else {
                 nodes.add(node.get());
                 requests.put(id, ReachRequest.newBuilder().setPluginQuery(query).build());

@@ -15,7 +15,6 @@ import io.grpc.stub.MetadataUtils;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
@@ -39,7 +38,7 @@ public record CallAuthorization(CallerIdentity caller, MethodDescriptor<?, ?> me
     public static final Metadata.Key<CallerIdentity> HEADER =
             Metadata.Key.of("skep-caller-bin", ProtoUtils.metadataMarshaller(CallerIdentity.getDefaultInstance()));
 
-    /** Marks the calls of {@link Principal#DAEMON}. A leader of version 0.3 would take {@link #HEADER} for a user. */
+    /** Marks the calls of {@link Principal#DAEMON}.  */
     public static final Metadata.Key<String> DAEMON_HEADER =
             Metadata.Key.of("skep-daemon", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -120,10 +119,8 @@ public record CallAuthorization(CallerIdentity caller, MethodDescriptor<?, ?> me
     /**
      * Puts the caller into the gRPC context. Also checks the role from the request header, because some methods act
      * before they read the state.
-     *
-     * @param hasOlderManagers whether a manager may run version 0.3, whose daemon sends no principal
      */
-    public record Interceptor(BooleanSupplier hasOlderManagers) implements ServerInterceptor {
+    public record Interceptor() implements ServerInterceptor {
 
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -139,7 +136,7 @@ public record CallAuthorization(CallerIdentity caller, MethodDescriptor<?, ?> me
                     if (caller.getLimited()) {
                         LimitedMethods.checkMethod(call.getMethodDescriptor());
                     }
-                } else if (!headers.containsKey(DAEMON_HEADER) && !hasOlderManagers.getAsBoolean()) {
+                } else if (!headers.containsKey(DAEMON_HEADER)) {
                     throw Principal.missing();
                 }
             } catch (SkepException e) {

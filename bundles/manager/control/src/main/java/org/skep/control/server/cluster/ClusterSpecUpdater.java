@@ -14,7 +14,6 @@ import org.skep.protocol.CAConfig;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.EncryptionKey;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 
@@ -57,16 +56,14 @@ final class ClusterSpecUpdater {
     static void checkCanEncrypt(Collection<Node> nodes) {
         String unable = nodes.stream()
                 .filter(node ->
-                        node.getDescription().getNetworking().getPublicKey().isEmpty()
-                                || node.getDescription().getFeatureLevel() < FeatureLevel.ENCRYPTED_INGRESS)
+                        node.getDescription().getNetworking().getPublicKey().isEmpty())
                 .map(Names::of)
                 .sorted()
                 .collect(Collectors.joining(", "));
         if (!unable.isEmpty()) {
             throw SkepException.state(
                     "NO_ENCRYPTION",
-                    "cannot encrypt the ingress network: " + unable
-                            + " lacks overlay networks, WireGuard or this version of Skep",
+                    "cannot encrypt the ingress network: " + unable + " lacks overlay networks or WireGuard",
                     "\"node inspect --pretty\" shows what a host lacks");
         }
     }

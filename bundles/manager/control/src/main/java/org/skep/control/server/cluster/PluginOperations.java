@@ -18,13 +18,11 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.ControlMethods;
-import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.support.DynamicReference;
 import org.skep.files.SwarmFiles;
 import org.skep.protocol.Cluster;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Ids;
 import org.skep.protocol.PluginVersions;
 import org.skep.protocol.Times;
@@ -138,18 +136,8 @@ public final class PluginOperations implements ControlMethods {
             if (ids.size() > 1) {
                 joinGroups(plugins, ids);
             }
-            // An older manager that becomes the leader would not continue the update.
-            if (new FeatureLevelCheck(view).supports(FeatureLevel.SAFE_PLUGINS)) {
-                Collections.copy(
-                        plugins,
-                        new PluginRollout(view.nodes().all(), clock.instant()).start(plugins, targets, leaderId));
-            } else {
-                plugins.replaceAll(plugin -> targets.containsKey(plugin.getId())
-                        ? PluginVersions.with(plugin, targets.get(plugin.getId())).toBuilder()
-                                .setUpdatedAt(now())
-                                .build()
-                        : plugin);
-            }
+            Collections.copy(
+                    plugins, new PluginRollout(view.nodes().all(), clock.instant()).start(plugins, targets, leaderId));
             return ids.stream().map(id -> PluginValidator.find(plugins, id)).toList();
         });
     }

@@ -7,18 +7,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Ids;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.PluginVersions;
 import org.skep.protocol.Times;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.plugin.HostPlugin;
 import org.skep.protocol.plugin.PluginUpdateStatus;
 import org.skep.protocol.plugin.PluginUpdateStatus.State;
 import org.skep.protocol.plugin.PluginVersion;
 import org.skep.protocol.plugin.SwarmPlugin;
+import org.skep.protocol.upgrade.PreviousRelease;
 
 /**
  * The steps of a plug-in's update: a trial on one node, and then all nodes. The earlier version remains the current
@@ -71,8 +72,8 @@ record PluginRollout(Collection<Node> nodes, Instant now) {
     /** The trial must activate as many components as possible. The leader has all roles. */
     private String trialNode(List<SwarmPlugin> plugins, String leaderId) {
         return nodes.stream()
-                // Older nodes do not report the components that fail or wait.
-                .filter(node -> !isDown(node) && node.getDescription().getFeatureLevel() >= FeatureLevel.SAFE_PLUGINS)
+                .filter(node ->
+                        !isDown(node) && !StockEngine.runsOn(node) && !PreviousRelease.isTooOld(node.getDescription()))
                 .min(Comparator.comparingLong((Node node) -> plugins.stream()
                                 .mapToLong(plugin -> PluginVersions.report(plugin, node)
                                         .filter(report -> report.getProblem().isEmpty())

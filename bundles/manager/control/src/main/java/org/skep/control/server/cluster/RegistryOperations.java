@@ -43,13 +43,13 @@ public final class RegistryOperations implements ControlMethods {
                 .setData(ByteString.copyFromUtf8(credentials))
                 .build();
         store.update(tx -> {
-            for (Secret stored : RegistryAuthInjector.findLogins(registry, tx).toList()) {
+            List<Secret> logins = RegistryAuthInjector.findLogins(registry, tx).toList();
+            for (Secret stored : logins) {
                 Secret.Builder changed = stored.toBuilder();
                 changed.getSpecBuilder().setData(spec.getData());
                 tx.update(changed.build());
             }
-            // Managers of earlier versions find a login only under the image's name for the registry.
-            if (tx.secrets().named(RegistryLogins.secretName(registry)).isEmpty()) {
+            if (logins.isEmpty()) {
                 tx.create(Secret.newBuilder()
                         .setId(Ids.random())
                         .setInternal(true)

@@ -20,6 +20,7 @@ import org.skep.control.server.MethodBindings;
 import org.skep.control.support.DynamicReference;
 import org.skep.files.SwarmFiles;
 import org.skep.protocol.Cluster;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.NodeRole;
@@ -27,6 +28,7 @@ import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.file.FileReference;
+import org.skep.protocol.upgrade.PreviousRelease;
 import org.skep.protocol.upgrade.Release;
 import org.skep.protocol.upgrade.Upgrade;
 import org.skep.protocol.upgrade.UpgradeOrder;
@@ -126,7 +128,7 @@ public final class UpgradeOperations implements ControlMethods {
 
     Upgrade begin(Release target) {
         return change((view, previousUpgrade) -> {
-            checkNodeVersions(view, target.getVersion());
+            checkNodeVersions(view, target);
             checkFeatureLevel(view, target);
             return Upgrade.newBuilder()
                     .setTo(target)
@@ -134,7 +136,8 @@ public final class UpgradeOperations implements ControlMethods {
         });
     }
 
-    private static void checkNodeVersions(View view, String version) {
+    private static void checkNodeVersions(View view, Release target) {
+        String version = target.getVersion();
         List<Node> nodes = view.nodes().all().stream()
                 .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN)
                 .toList();
@@ -142,25 +145,28 @@ public final class UpgradeOperations implements ControlMethods {
                 .allMatch(node -> node.getDescription().getSkepVersion().equals(version))) {
             throw SkepException.state("UP_TO_DATE", "all nodes already run " + version, "");
         }
-        nodes.stream()
-                .filter(node -> node.getDescription().getSkepVersion().isEmpty())
-                .findFirst()
-                .ifPresent(old -> {
-                    throw SkepException.state(
-                            "TOO_OLD",
-                            old.getDescription().getHostname()
-                                    + " runs a version that does not support automatic upgrades",
-                            "install a newer version on that node manually");
-                });
+        for (Node node : nodes) {
+            NodeDescription description = node.getDescription();
+            if (PreviousRelease.isTooOld(description)
+                    || description.getSkepVersion().isEmpty()
+                    || description.getFeatureLevel() < target.getFeatureLevel() - 1) {
+                throw SkepException.state(
+                        "TOO_OLD",
+                        "cannot upgrade to " + version + ": node " + Names.of(node)
+                                + " does not run the previous release of Skep",
+                        "upgrade through each version, or stop skepd on all hosts, install " + version
+                                + ", and start skepd");
+            }
+        }
     }
 
     /**
-     * Rejects a downgrade below the cluster's feature level, because a manager that cannot read the stored format would
+     * Rejects a downgrade below the cluster's feature level or the previous release, because a manager that cannot read the stored format would
      * corrupt the state.
      */
     private static void checkFeatureLevel(View view, Release target) {
         int clusterLevel = view.cluster().map(Cluster::getFeatureLevel).orElse(0);
-        if (target.getFeatureLevel() < clusterLevel) {
+        if (target.getFeatureLevel() < clusterLevel || PreviousRelease.isTooOld(target.getVersion())) {
             throw SkepException.state(
                     "NO_WAY_BACK",
                     "cannot downgrade to " + target.getVersion() + ": the cluster state uses a newer format",
@@ -232,7 +238,7 @@ public final class UpgradeOperations implements ControlMethods {
                     "a rollback to " + version + " is already in progress",
                     "\"swarm upgrade\" shows its progress");
         }
-        checkNodeVersions(view, version);
+        checkNodeVersions(view, previousUpgrade.getTo());
         checkFeatureLevel(view, previousUpgrade.getTo());
         return Upgrade.newBuilder()
                 .setTo(previousUpgrade.getTo())

@@ -16,7 +16,6 @@ import org.skep.api.SkepException;
 import org.skep.api.node.ApiCertificates;
 import org.skep.control.access.UserRules;
 import org.skep.control.server.ControlMethods;
-import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.NodeFanOut;
@@ -26,7 +25,6 @@ import org.skep.control.support.ErrorValues;
 import org.skep.pki.UserCertificates;
 import org.skep.protocol.AccessFiles;
 import org.skep.protocol.Cluster;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Ids;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -39,6 +37,7 @@ import org.skep.protocol.access.UserChangeResult;
 import org.skep.protocol.access.UserCredential;
 import org.skep.protocol.access.UserLimits;
 import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.store.Revisions;
@@ -71,9 +70,6 @@ public record UserOperations(ManagerStore store, Clock clock) implements Control
             Cluster cluster = ClusterOperations.cluster(tx);
             UserChangeResult.Builder response = UserChangeResult.newBuilder();
             SwarmAccess access = apply(change, cluster.getAccess(), response);
-            if (access.getLimitedUsersCount() > cluster.getAccess().getLimitedUsersCount()) {
-                new FeatureLevelCheck(tx).require(FeatureLevel.LIMITED_USERS, "users that are limited to stacks");
-            }
             if (access.getSerializedSize() > MAX_BYTES) {
                 throw SkepException.user(
                         "TOO_LARGE",
@@ -198,8 +194,8 @@ public record UserOperations(ManagerStore store, Clock clock) implements Control
                 // The node is still joining, and receives the users with its first assignments.
                 continue;
             }
-            if (node.getDescription().getFeatureLevel() < FeatureLevel.ACCESS_CONTROL) {
-                warnings.add("node " + Names.of(node) + " has only local users: it does not run this version of Skep");
+            if (StockEngine.runsOn(node)) {
+                warnings.add("node " + Names.of(node) + " has no users: it runs dockerd instead of skepd");
             } else if (node.getStatus().getState() == NodeStatus.State.DOWN) {
                 warnings.add(pendingWarning("node " + Names.of(node) + " is down"));
             } else {

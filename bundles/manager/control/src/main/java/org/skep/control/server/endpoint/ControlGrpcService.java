@@ -45,8 +45,7 @@ public final class ControlGrpcService implements BindableService {
         methods.addBidiStream(ControlGrpc.getExecMethod(), execs::begin);
         ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(ControlGrpc.getServiceDescriptor());
         ControlGrpc.getServiceDescriptor().getMethods().forEach(method -> service.addMethod(define(method, methods)));
-        return ServerInterceptors.intercept(
-                service.build(), new CallAuthorization.Interceptor(control::predatesDaemonPrincipal));
+        return ServerInterceptors.intercept(service.build(), new CallAuthorization.Interceptor());
     }
 
     private <Q, A> ServerMethodDefinition<Q, A> define(MethodDescriptor<Q, A> method, MethodBindings streams) {

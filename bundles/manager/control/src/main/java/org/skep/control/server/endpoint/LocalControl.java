@@ -33,7 +33,6 @@ import org.skep.control.server.cluster.UpgradeOperations;
 import org.skep.control.server.exec.TaskAccessOperations;
 import org.skep.control.server.service.ServiceWatches;
 import org.skep.control.support.DynamicReference;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.store.Store;
 import org.skep.store.View;
@@ -146,27 +145,6 @@ public final class LocalControl {
     /** Rejects a request that uses a feature that some manager does not support. */
     public void checkFeatureLevel(Message request) {
         store.findStore().ifPresent(present -> new FeatureLevelCheck(present.view()).check(request));
-    }
-
-    /** Whether the leader may run an older version that has no controllers and settings of plug-ins. */
-    public boolean predatesExtensions() {
-        return store.findStore()
-                .flatMap(present -> present.view().cluster())
-                .filter(cluster -> cluster.getFeatureLevel() < FeatureLevel.EXTENSIONS)
-                .isPresent();
-    }
-
-    /** Also true without a state, in which case the call fails with an error that makes its client try again. */
-    boolean predatesDaemonPrincipal() {
-        return store.findStore()
-                .flatMap(present -> present.view().cluster())
-                .filter(cluster -> cluster.getFeatureLevel() >= FeatureLevel.SAFETY_RULES)
-                .isEmpty();
-    }
-
-    /** Authorizes a request on this manager if the leader may run an older version that does not authorize requests. */
-    public void authorizeForOlderLeader(Principal caller, Message request) {
-        store.findStore().ifPresent(present -> new OlderLeaderCheck(present.view(), caller).check(request));
     }
 
     /**

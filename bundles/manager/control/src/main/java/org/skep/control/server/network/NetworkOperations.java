@@ -11,7 +11,6 @@ import org.skep.api.network.NetworkDriver;
 import org.skep.api.network.PredefinedNetworks;
 import org.skep.control.NetworkDescriptions;
 import org.skep.control.server.ControlMethods;
-import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.InUseCheck;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
@@ -96,9 +95,6 @@ public final class NetworkOperations implements ControlMethods {
             throw ControlErrors.nameConflict("network", Names.of(network));
         }
         NetworkConflictCheck.check(network, tx);
-        if (network.getSpansSwarm()) {
-            new FeatureLevelCheck(tx).require(1, "overlay networks");
-        }
         tx.create(network);
     }
 

@@ -3,10 +3,8 @@ package org.skep.control.server.network;
 import java.util.Locale;
 import java.util.Optional;
 import org.skep.api.SkepException;
-import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.support.ControlErrors;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskPorts;
@@ -28,7 +26,6 @@ public record RoutingMeshValidator(ManagerDriverRegistry drivers) {
      */
     public void check(ServiceSpec before, ServiceSpec after, View view) {
         if (TaskPorts.added(before.getAnnotations(), after.getAnnotations())) {
-            new FeatureLevelCheck(view).require(FeatureLevel.EXTENSIONS, "HTTP routes");
             requireIngressNetwork(view);
         }
         Optional<PortConfig> requested = firstIngressPort(after);
@@ -40,7 +37,6 @@ public record RoutingMeshValidator(ManagerDriverRegistry drivers) {
                     "publishing port " + requested.get().getTargetPort() + " through the routing mesh",
                     "use --publish " + hostModeFlag(requested.get()));
         }
-        new FeatureLevelCheck(view).require(1, "routing mesh ports");
         requireIngressNetwork(view);
     }
 

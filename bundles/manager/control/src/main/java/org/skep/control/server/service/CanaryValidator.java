@@ -3,10 +3,8 @@ package org.skep.control.server.service;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
-import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.support.ErrorValues;
 import org.skep.protocol.CheckedUpdates;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Mount;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.VolumeLocations;
@@ -24,9 +22,6 @@ final class CanaryValidator {
                     "INVALID_UPDATE_CONFIG",
                     "invalid number of canaries \"" + ErrorValues.sanitize(count) + "\"",
                     "use a number of tasks, such as 1");
-        }
-        if (CheckedUpdates.isRequested(spec)) {
-            new FeatureLevelCheck(view).require(FeatureLevel.RELEASES, "canaries and checks of updates");
         }
         if (CheckedUpdates.canaries(spec) > 0) {
             findObstacle(spec, view).ifPresent(obstacle -> {

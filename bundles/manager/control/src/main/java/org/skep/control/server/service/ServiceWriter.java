@@ -4,14 +4,12 @@ import com.google.protobuf.Timestamp;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Set;
-import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.network.RoutingMeshValidator;
 import org.skep.control.server.validation.ServiceValidator;
 import org.skep.control.server.volume.VolumeMountValidator;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.Endpoint;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.JobStatus;
 import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.PreStartSteps;
@@ -53,10 +51,6 @@ public record ServiceWriter(
         String strategy = after.getTask().getPlacement().getStrategy();
         if (!strategy.equals(before.getTask().getPlacement().getStrategy())) {
             strategies.check(strategy);
-        }
-        if (OnDemandJobs.isOnDemand(after)) {
-            // An older leader would start the job at once.
-            new FeatureLevelCheck(view).require(FeatureLevel.EXTENSIONS, "scheduled jobs");
         }
         ServiceResolver.check(id, before, after, view);
         ServiceDependencyValidator.check(before, after, view);

@@ -7,9 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.skep.api.SkepException;
-import org.skep.control.server.FeatureLevelCheck;
 import org.skep.protocol.AwaitedSteps;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.Names;
 import org.skep.protocol.PreStartSteps;
@@ -129,10 +127,6 @@ public record UpdateHoldWriter(Transaction tx) {
     }
 
     private Service store(Service before, Service service, List<AwaitedSteps> awaited) {
-        // An older leader would neither honor nor end a hold.
-        if (!new FeatureLevelCheck(tx).supports(FeatureLevel.UPDATE_HOLDS)) {
-            return service;
-        }
         Service.Builder changed = service.toBuilder().clearHeldBy().addAllHeldBy(awaited);
         if (!service.hasRetainedSpec()
                 && service.hasPreviousSpec()

@@ -11,11 +11,9 @@ import org.skep.api.SkepException;
 import org.skep.api.command.StackScope;
 import org.skep.control.access.Permission;
 import org.skep.control.access.UserRules;
-import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.authz.CallAuthorization;
 import org.skep.protocol.DeletionRules;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.access.SwarmUser;
@@ -182,14 +180,11 @@ public final class BackupSettingsWriter {
         Volume.Builder changed = policy.equals(volume.getSpec().getBackup())
                 ? volume.toBuilder()
                 : withPolicy(new RetentionGuard(volume).beforeChange(), policy);
-        changed.getBackupBuilder().clearUsers();
-        // An older leader would change a setting and keep its user.
-        if (new FeatureLevelCheck(view).supports(FeatureLevel.SAFETY_RULES)) {
-            changed.getBackupBuilder()
-                    .addAllUsers(users(volume, policy, named, user))
-                    .clearFormerUsers()
-                    .addAllFormerUsers(formerUsers(volume, policy));
-        }
+        changed.getBackupBuilder()
+                .clearUsers()
+                .addAllUsers(users(volume, policy, named, user))
+                .clearFormerUsers()
+                .addAllFormerUsers(formerUsers(volume, policy));
         return changed.build();
     }
 

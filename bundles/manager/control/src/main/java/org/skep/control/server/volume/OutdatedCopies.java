@@ -1,11 +1,11 @@
 package org.skep.control.server.volume;
 
 import java.util.Optional;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeQuery;
@@ -20,7 +20,7 @@ public record OutdatedCopies(Store store, VolumeNodes nodes) {
     /** Does nothing for a current copy, or while the current data is unreachable. */
     public void mark(String volumeId, Node node) throws InterruptedException {
         Optional<Volume> volume = store.view().volumes().get(volumeId).filter(stored -> isOutdatedOn(stored, node));
-        if (volume.isEmpty() || node.getDescription().getFeatureLevel() < FeatureLevel.VOLUME_MARKERS) {
+        if (volume.isEmpty() || StockEngine.runsOn(node)) {
             return;
         }
         String name = Names.of(volume.get());

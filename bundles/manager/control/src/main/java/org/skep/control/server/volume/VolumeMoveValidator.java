@@ -12,6 +12,7 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.advice.RecoveryAdvice;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.store.View;
 import org.skep.store.placement.ReplacementCheck;
 import org.skep.store.placement.VolumeReplacement;
@@ -74,9 +75,10 @@ public record VolumeMoveValidator(View view) {
         if (node.getStatus().getState() != NodeStatus.State.READY) {
             throw refused("node " + Names.of(node) + " is not ready", "run \"node ls\" to check the node's status");
         }
-        if (!VolumeNodes.supportsRequests(node)) {
+        if (StockEngine.runsOn(node)) {
             throw refused(
-                    "Skep on node " + Names.of(node) + " is too old to manage the data of volumes", "upgrade the node");
+                    "node " + Names.of(node) + " runs dockerd, which cannot manage the data of volumes",
+                    "install Skep on the node");
         }
     }
 

@@ -9,12 +9,12 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.NodeCall;
 import org.skep.control.server.NodeFanOut;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.session.NodeRequestBroker;
@@ -49,12 +49,8 @@ public record VolumeNodes(NodeRequestBroker broker, Work whileWaiting) {
         Optional<T> poll(Duration timeout) throws InterruptedException;
     }
 
-    static boolean supportsRequests(Node node) {
-        return node.getDescription().getFeatureLevel() >= FeatureLevel.VOLUME_DATA;
-    }
-
     public static boolean isReady(Node node) {
-        return node.getStatus().getState() == NodeStatus.State.READY && supportsRequests(node);
+        return node.getStatus().getState() == NodeStatus.State.READY && !StockEngine.runsOn(node);
     }
 
     public VolumeData query(Node node, String name, boolean measure) throws InterruptedException {

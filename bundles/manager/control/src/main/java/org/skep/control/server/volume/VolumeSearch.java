@@ -7,6 +7,7 @@ import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.VolumeQuery;
 import org.skep.protocol.volume.VolumeReport;
@@ -105,7 +106,7 @@ public final class VolumeSearch implements Reconciler {
         for (int from = 0; from < due.size(); from += NAMES_PER_REQUEST) {
             search(
                     due.subList(from, Math.min(from + NAMES_PER_REQUEST, due.size())),
-                    nodes.stream().filter(VolumeNodes::supportsRequests).toList());
+                    nodes.stream().filter(node -> !StockEngine.runsOn(node)).toList());
         }
     }
 

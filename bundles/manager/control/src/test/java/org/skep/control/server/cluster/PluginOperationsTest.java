@@ -48,8 +48,8 @@ class PluginOperationsTest {
         assertThat(second.getName()).isEqualTo("scratch");
         assertThat(second.getCreatedAt()).isEqualTo(first.getCreatedAt());
         assertThat(cluster().getPluginsList())
-                .extracting(SwarmPlugin::getVersion)
-                .containsExactly("2.0.0", "1.0.0");
+                .extracting(plugin -> plugin.getUpdate().getTarget().getVersion())
+                .containsExactly("2.0.0", "");
 
         plugins.remove("scratch");
         plugins.remove(cluster().getPlugins(0).getId().substring(0, 5));

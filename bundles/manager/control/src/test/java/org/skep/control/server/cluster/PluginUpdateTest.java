@@ -198,17 +198,6 @@ class PluginUpdateTest {
     }
 
     @Test
-    void storesNoNewFieldsWhileAManagerIsOlder() {
-        manager.store.write(tx -> tx.update(
-                tx.cluster().orElseThrow().toBuilder().setFeatureLevel(3).build()));
-
-        update("2");
-
-        assertThat(assigned()).containsOnly("2");
-        assertThat(plugin()).isEqualTo(PluginVersions.withoutHistory(plugin()));
-    }
-
-    @Test
     void pluginsOfOneUpdateWaitAndRollBackTogether() {
         SwarmPlugin library = plugins.create(PluginVersions.with(
                 SwarmPlugin.newBuilder().setName("lib").setBundle("lib").build(), version("1")));

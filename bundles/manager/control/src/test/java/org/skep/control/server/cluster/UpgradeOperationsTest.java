@@ -11,6 +11,7 @@ import org.skep.protocol.Cluster;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.file.FileReference;
+import org.skep.protocol.upgrade.PreviousRelease;
 import org.skep.protocol.upgrade.Release;
 import org.skep.protocol.upgrade.Upgrade;
 
@@ -128,7 +129,21 @@ class UpgradeOperationsTest {
         assertRefused("NO_VERSION_BEFORE", "no previous version to roll back to", upgrades::rollBack);
         assertRefused("UP_TO_DATE", "all nodes already run 1.0.0", () -> upgrades.begin(release("1.0.0")));
         run("other", "");
-        assertRefused("TOO_OLD", "host2 runs a version that does not support", () -> upgrades.begin(release("2.0.0")));
+        assertRefused(
+                "TOO_OLD", "node host2 does not run the previous release", () -> upgrades.begin(release("2.0.0")));
         assertThat(manager.store.view().cluster().orElseThrow().hasUpgrade()).isFalse();
+    }
+
+    @Test
+    void rollingUpgradeWorksOnlyFromThePreviousRelease() {
+        Release distant = release("3.0.0").toBuilder().setFeatureLevel(2).build();
+        assertRefused("TOO_OLD", "does not run the previous release", () -> upgrades.begin(distant));
+        assertRefused("NO_WAY_BACK", "cannot downgrade to 0.5.0", () -> upgrades.begin(release("0.5.0")));
+
+        run("other", "0.5.0");
+        assertRefused(
+                "TOO_OLD", "node host2 does not run the previous release", () -> upgrades.begin(release("1.0.0")));
+        run("other", PreviousRelease.VERSION);
+        assertThat(upgrades.begin(release("1.0.0")).hasTo()).isTrue();
     }
 }

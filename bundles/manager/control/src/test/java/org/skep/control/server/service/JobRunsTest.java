@@ -9,7 +9,6 @@ import java.time.Instant;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.skep.control.server.ManagerFixture;
-import org.skep.protocol.Cluster;
 import org.skep.protocol.JobRun;
 import org.skep.protocol.JobStatus;
 import org.skep.protocol.Service;
@@ -126,14 +125,5 @@ class JobRunsTest {
 
         assertThat(new StartOrder(manager.store.view()).obstacleForReplacement(web, web, Instant.EPOCH))
                 .isEmpty();
-    }
-
-    @Test
-    void refusesScheduledJobWhileAManagerIsOlder() {
-        manager.givenNode(ManagerFixture.NODE_ID, "old");
-        Cluster cluster = Cluster.newBuilder().setId("c").setFeatureLevel(1).build();
-        manager.store.write(tx -> tx.create(cluster));
-
-        assertRefused("OLDER_MANAGERS", "scheduled jobs", () -> services.create(scheduled("@daily"), ANN));
     }
 }
