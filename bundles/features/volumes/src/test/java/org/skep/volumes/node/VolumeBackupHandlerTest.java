@@ -1,5 +1,7 @@
 package org.skep.volumes.node;
 
+import org.skep.protocol.DeletionRules;
+import org.skep.protocol.Volume;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.api.testing.Requirement.RESTIC;
@@ -112,8 +114,8 @@ class VolumeBackupHandlerTest {
                         saved.getSnapshotId() + saved.getSeries(),
                         ofOperator.getSnapshotId() + saved.getSeries());
         assertThat(saved.getSizeBytes()).isPositive();
-        assertThat(attempt(Action.DOWNLOAD).getProblem().getCode()).isEqualTo("AMBIGUOUS");
-        step.addSnapshotIds(kept.get(0).getId()).setSeries("restored");
+        assertThatThrownBy(() -> DeletionRules.selectSnapshot(Volume.getDefaultInstance(), kept, "")).extracting("code").isEqualTo("AMBIGUOUS");
+        step.addSnapshotIds(kept.get(0).getId()).setSeries("restored").setSnapshot(kept.get(2).getId());
         perform(Action.DELETE);
 
         Files.writeString(data.resolve("rows"), "damaged");
@@ -145,7 +147,7 @@ class VolumeBackupHandlerTest {
         }
 
         step.setSnapshot("f".repeat(64));
-        assertThat(attempt(Action.DOWNLOAD).getProblem().getCode()).isEqualTo(ErrorCodes.NOT_FOUND);
+        assertThat(attempt(Action.DOWNLOAD).getProblem().getCode()).isEqualTo("RESTORE_FAILED");
         step.getTargetBuilder().setPassword("guess");
         assertThat(attempt(Action.PREPARE).getProblem().getCode()).isEqualTo("BACKUP_WRONG_PASSWORD");
     }
@@ -238,13 +240,12 @@ class VolumeBackupHandlerTest {
     @Test
     void restoreLeavesSelinuxLabelsAloneIfResticCan() throws Exception {
         VolumeBackupHandler handler = withFakeRestic("""
-        snapshots*) echo '[{"id":"abc","time":"2026-01-01T00:00:00Z"}]';;
         'restore --help') echo '      --exclude-xattr pattern';;
         restore*--exclude-xattr=security.selinux) mkdir "$5/_data";;
         restore*) echo 'xattr.LRemove security.selinux: permission denied'; exit 1;;
         """);
 
-        assertThat(handler.handle(directories, step.setAction(Action.DOWNLOAD).build())
+        assertThat(handler.handle(directories, step.setAction(Action.DOWNLOAD).setSnapshot("abc").build())
                         .getSnapshotId())
                 .isEqualTo("abc");
     }

@@ -1,5 +1,10 @@
 package org.skep.control.testing;
 
+import org.skep.protocol.control.ListRequest;
+import org.skep.protocol.Annotations;
+import org.skep.control.Stacks;
+import org.skep.protocol.PreStartSteps;
+import org.skep.control.status.ServiceTasks;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -32,6 +37,8 @@ import org.skep.protocol.control.VolumeList;
 /** Serves the methods of the Control API that a test defines, on the caller's thread. Other methods fail the test. */
 public final class FakeLeader extends Channel {
 
+    private Supplier<List<Service>> services = List::of;
+    private Supplier<List<Node>> nodes = List::of;
     private final Map<MethodDescriptor<?, ?>, Function<?, ?>> handlers = new ConcurrentHashMap<>();
 
     /** A streamed response has one chunk. */
@@ -47,16 +54,16 @@ public final class FakeLeader extends Channel {
         });
     }
 
-    public FakeLeader services(Supplier<List<Service>> all) {
+    public FakeLeader services(Supplier<List<Service>> all) { services = all;
         on(
                 ControlGrpc.getGetServiceMethod(),
                 request -> find("service", all.get(), request.getReference(), Service::getId, Names::of));
         return on(
                 ControlGrpc.getListServicesMethod(),
-                request -> ServiceList.newBuilder().addAllServices(all.get()).build());
+                request -> ServiceList.newBuilder().addAllServices(all.get().stream().filter(service -> isInStack(request, service.getSpec().getAnnotations())).toList()).build());
     }
 
-    public FakeLeader nodes(Supplier<List<Node>> all) {
+    public FakeLeader nodes(Supplier<List<Node>> all) { nodes = all;
         on(
                 ControlGrpc.getGetNodeMethod(),
                 request -> find("node", all.get(), request.getReference(), Node::getId, node -> node.getDescription()
@@ -84,7 +91,6 @@ public final class FakeLeader extends Channel {
                 request -> VolumeList.newBuilder().addAllVolumes(all.get()).build());
     }
 
-    /** Like a leader of an older version, sends the tasks when a client requests their counts. */
     public FakeLeader tasks(Supplier<List<Task>> all) {
         BiFunction<Function<Task, String>, Reference, TaskList> select = (key, value) -> TaskList.newBuilder()
                 .addAllTasks(all.get().stream()
@@ -97,11 +103,16 @@ public final class FakeLeader extends Channel {
                 ControlGrpc.getGetTaskMethod(),
                 request -> find("task", all.get(), request.getReference(), Task::getId, Task::getId));
         return on(
-                ControlGrpc.getListTasksMethod(),
-                request -> TaskList.newBuilder().addAllTasks(all.get()).build());
+                ControlGrpc.getListTasksMethod(), request -> request.getCountsOnly()
+? TaskList.newBuilder().addAllCounts(ServiceTasks.count(services.get(), id -> all.get().stream().filter(task -> task.getServiceId().equals(id) && !PreStartSteps.isStep(task)).toList(), nodes.get())).build()
+: TaskList.newBuilder().addAllTasks(all.get().stream().filter(task -> isInStack(request, task.getServiceAnnotations())).toList()).build());
     }
 
-    private static <T> T find(
+    private static boolean isInStack(ListRequest request, Annotations annotations) {
+return request.getStack().isEmpty() || request.getStack().equals(Stacks.nameOf(annotations));
+}
+
+private static <T> T find(
             String kind, List<T> objects, String reference, Function<T, String> id, Function<T, String> name) {
         return objects.stream()
                 .filter(object ->
