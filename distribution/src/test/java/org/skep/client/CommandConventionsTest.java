@@ -45,30 +45,6 @@ class CommandConventionsTest {
             "bundle start",
             "bundle stop");
 
-    /** Released flags that have become commands. */
-    private static final Map<String, List<String>> EARLIER_FORMS = Map.of(
-            "swarm backup",
-                    List.of(
-                            "--status",
-                            "--list",
-                            "--check",
-                            "--schedule",
-                            "--schedule-timezone",
-                            "--no-schedule",
-                            "--format"),
-            "swarm restore", List.of("--list"),
-            "backup-target verify", List.of("--schedule", "--schedule-timezone", "--no-schedule"),
-            "volume backup",
-                    List.of(
-                            "--save",
-                            "--cancel",
-                            "--exclude",
-                            "--verify",
-                            "--schedule",
-                            "--schedule-timezone",
-                            "--no-schedule"),
-            "stack suspend", List.of("--forget"));
-
     @Test
     void commandsHaveTheConventionalFlags() throws Exception {
         Map<String, CommandModel> commands = HelpTexts.bundleCommands();
@@ -106,15 +82,5 @@ class CommandConventionsTest {
             flags.add("--timeout");
         }
         return flags;
-    }
-
-    @Test
-    void earlierFormsAreAcceptedButHidden() throws Exception {
-        Map<String, CommandModel> commands = HelpTexts.bundleCommands();
-
-        EARLIER_FORMS.forEach((name, flags) -> {
-            assertThat(commands.get(name).spec().optionsMap().keySet()).as(name).containsAll(flags);
-            assertThat(commands.get(name).usage(100).split("[^a-z-]+")).as(name).doesNotContainAnyElementsOf(flags);
-        });
     }
 }

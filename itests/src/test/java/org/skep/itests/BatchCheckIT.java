@@ -30,8 +30,6 @@ class BatchCheckIT {
             events --format '{{end}}'                               => template
             service inspect --pretty --format json web              => cannot be combined
             backup schedule --target main '61 * * * *'              => 61
-            volume backup --schedule '61 * * * *' data              => 61
-            swarm backup --target main --schedule '61 * * * *'      => 61
             service create --schedule '61 * * * *' busybox          => 61
             service update --schedule-timezone Mars/Base --schedule @daily web => Mars/Base
             service create --mode global --replicas 2 busybox       => replicas

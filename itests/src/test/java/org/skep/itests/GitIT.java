@@ -274,7 +274,7 @@ class GitIT {
                     .contains("user 'ci', who set up the deploy, was removed");
             assertThat(listed("blog", "{{.Commit}}")).isEqualTo(first);
 
-            skep("stack suspend --forget blog");
+            skep("stack unlink blog");
             assertThat(listed("blog", "{{.Services}} ({{.Sync}})")).isEqualTo("1 ()");
             assertThat(GitRepository.run(node.stateDir(), "sh", "-c", "grep -rl $0 . || true", GitHttpsServer.TOKEN))
                     .as("files with the token")

@@ -412,7 +412,8 @@ class StackScopeIT {
                         + Files.createDirectory(directory.resolve("backups")))
                 .expectSuccess();
         String backup = "volume backup vault_data --target disk --keep-last 1";
-        node.skep(backup + " --save").expectSuccess();
+        node.skep("backup schedule --volume vault_data --target disk --keep-last 1 '0 0 29 2 *'")
+                .expectSuccess();
         String ofAdmin = node.skep("volume backup vault_data").expectSuccess().strip();
 
         String first =

@@ -97,7 +97,7 @@ class StoredStateIT {
             } else if (format.equals(RELEASE_0_3)) {
                 assertPluginResources(node);
                 assertVolumeAndBackupSettings(node, "/mnt/skep-stored/backups");
-                assertThat(outputOf(node, "swarm backup --status"))
+                assertThat(outputOf(node, "backup status"))
                         .containsPattern("state, images and plug-ins +Unknown +saved 2026-12-29.* does not exist")
                         .containsPattern("volume data +Unknown +saved 2026-12-29");
                 assertGitDeploy(node);
@@ -163,7 +163,7 @@ class StoredStateIT {
     void listsAndRestoresBackupOfWholeSwarm() throws IOException {
         String backups = unpack("backups-403930f3").toString();
         try (SkepNode node = SkepNode.started("restored")) {
-            assertThat(node.skepWithInput(BACKUP_PASSWORD, "swarm", "restore", "--list", "--repository", backups)
+            assertThat(node.skepWithInput(BACKUP_PASSWORD, "backup", "ls", "--repository", backups)
                             .expect(0)
                             .out())
                     .contains("96f44bb9");

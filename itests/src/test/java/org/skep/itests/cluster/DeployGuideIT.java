@@ -78,7 +78,7 @@ class DeployGuideIT {
         assertThat(follow("Run the nightly job").expectSuccess()).contains("Honey: 1 ordered");
 
         follow("Back up the shop").expectSuccess();
-        swarm.skep("backup-target verify offsite --no-schedule");
+        swarm.skep("backup unschedule --verify --target offsite");
         assertThat(backups.resolve("shop_data/snapshots")).isNotEmptyDirectory();
         awaitPage("Honey: 1 ordered");
         assertThat(follow("Open the site").expectSuccess()).contains("Honey: 2 ordered");

@@ -32,7 +32,7 @@ class FeatureBundlesIT {
 
     /** One command of each stopped bundle that has commands. */
     private static final Map<String, String> COMMANDS = Map.ofEntries(
-            Map.entry("org.skep.backups", "swarm backup --status"),
+            Map.entry("org.skep.backups", "backup status"),
             Map.entry("org.skep.volumes", "volume snapshots data"),
             Map.entry("org.skep.plugin.host", "plugin ps org.skep.jobs"),
             Map.entry("org.skep.logs", "service logs db"),

@@ -137,7 +137,7 @@ class RebuildIT {
             assertThat(skep(newManager, "image ls")).contains("shop").doesNotContain("missing", "unused");
             assertThat(skep(newManager, "node ls --format {{.Hostname}}").lines())
                     .containsExactlyInAnyOrder("host4", "host5");
-            assertThat(skep(newManager, "swarm backup --status")).contains("Next run (0 0 29 2 *)");
+            assertThat(skep(newManager, "backup status")).contains("Next run (0 0 29 2 *)");
             assertThat(newManager.skepd().log()).doesNotContain("hunter2", "s3-secret-key");
         }
     }
@@ -215,9 +215,9 @@ class RebuildIT {
         try (customers) {
             SwarmFixture.eventually("the shop takes orders", () -> orders(manager) >= 10);
             int before = orders(manager);
-            assertThat(skep(hosts.get(2), "swarm backup --target offsite --schedule '0 0 29 2 *'"))
-                    .contains("Saved backup");
-            skep(manager, "backup-target verify offsite --no-schedule");
+            skep(manager, "backup schedule --target offsite '0 0 29 2 *'");
+            assertThat(skep(hosts.get(2), "swarm backup --target offsite")).contains("Saved backup");
+            skep(manager, "backup unschedule --verify --target offsite");
             return before;
         }
     }

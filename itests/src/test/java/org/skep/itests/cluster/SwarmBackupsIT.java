@@ -87,7 +87,7 @@ class SwarmBackupsIT {
         production.engine().docker("save", "-o", archive.toString(), "busybox").expectSuccess();
         swarm.skep("image load " + archive);
         swarm.skep("stack deploy app -c " + Files.writeString(production.home().resolve("app.yaml"), STACK));
-        assertThat(swarm.skep("swarm backup --status"))
+        assertThat(swarm.skep("backup status"))
                 .containsPattern("volume app_data +Everything")
                 .containsPattern("anonymous volume /declared +Not covered +used by service app_db")
                 .containsPattern("bind mount /etc/passwd +Not covered");
@@ -108,7 +108,7 @@ class SwarmBackupsIT {
                 .as("two of the swarm's snapshots, and the volume's own")
                 .hasSize(3)
                 .contains(own);
-        List<String> backups = ok(production, "swarm backup --list -q").lines().toList();
+        List<String> backups = ok(production, "backup ls -q").lines().toList();
         assertThat(backups).hasSize(2);
         return backups.get(0);
     }
@@ -125,7 +125,7 @@ class SwarmBackupsIT {
         assertThat(copy.engine().docker("volume", "ls", "-q").expectSuccess()).isEmpty();
         assertThat(run(production, "backup-target verify offsite").expect(1).err())
                 .contains("failed: volume app_data: node host1: restic");
-        assertThat(ok(production, "swarm backup --status")).contains("The restore test of target offsite failed");
+        assertThat(ok(production, "backup status")).contains("The restore test of target offsite failed");
 
         invertFirstBytes();
     }
@@ -197,9 +197,9 @@ class SwarmBackupsIT {
     }
 
     private void keepRestoredBackupAndReportMissingSnapshot() {
-        String restored = last(ok(replacement, "swarm backup --list -q"));
+        String restored = last(ok(replacement, "backup ls -q"));
         ok(replacement, "swarm backup --target offsite --keep-last 1");
-        List<String> backups = ok(replacement, "swarm backup --list -q").lines().toList();
+        List<String> backups = ok(replacement, "backup ls -q").lines().toList();
         assertThat(backups).hasSize(2).startsWith(restored);
 
         String snapshot = last(ok(replacement, "volume snapshots -q app_data"));
@@ -207,12 +207,12 @@ class SwarmBackupsIT {
                         .expect(0)
                         .err())
                 .contains("A backup of the swarm needs snapshot " + snapshot);
-        assertThat(ok(replacement, "swarm backup --status"))
+        assertThat(ok(replacement, "backup status"))
                 .containsPattern("volume app_data +Everything +snapshot " + snapshot + " is missing")
                 .contains("names them: " + restored);
 
         ok(replacement, "backup-target forget -f offsite " + backups.get(1));
-        assertThat(ok(replacement, "swarm backup --status"))
+        assertThat(ok(replacement, "backup status"))
                 .containsPattern("the backup of .* is missing")
                 .containsPattern("volume app_data +Changes since");
     }

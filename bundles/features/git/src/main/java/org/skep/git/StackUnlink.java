@@ -13,6 +13,7 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
 import org.skep.api.swarm.Swarm;
+import org.skep.git.SyncState.Request;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -44,7 +45,9 @@ public final class StackUnlink implements ShellCommand {
             if (ifExists.isSet() && GitStack.find(tx, name).isEmpty()) {
                 return Outcome.done();
             }
-            StackSuspend.suspend(tx, name, session.user() + " ran \"stack unlink\"", true, swarm.now());
+            StateWriter state = new StateWriter(tx, GitStack.require(tx, name));
+            state.suspend(session.user() + " ran \"stack unlink\"", swarm.now());
+            state.put(SyncState.REMOVE_REQUEST, Request.create());
             return Outcome.text(name);
         });
     }

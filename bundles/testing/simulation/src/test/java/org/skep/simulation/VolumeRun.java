@@ -158,7 +158,7 @@ final class VolumeRun implements DataObserver {
                         ? "service create -d --no-resolve-image --name db --mount source=data,target=/data db:good"
                         : "service scale -d db=1");
         world.run("volume update data --relocate " + policy);
-        world.run("volume backup data --target offsite --schedule '* * * * *' --keep-last " + STORED_KEEP_LAST);
+        world.run("backup schedule --volume data --target offsite '* * * * *' --keep-last " + STORED_KEEP_LAST);
     }
 
     /** The task may start on the chosen content before the command returns. */

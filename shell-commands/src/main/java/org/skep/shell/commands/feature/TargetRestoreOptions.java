@@ -12,10 +12,6 @@ public final class TargetRestoreOptions {
     @Mixin
     private TargetAccessOptions access = new TargetAccessOptions();
 
-    /** The earlier form of {@code backup ls --repository}. */
-    @Option(names = "--list", hidden = true)
-    private boolean list;
-
     @Recorded
     @Option(names = "--backup", paramLabel = "ID", description = "Backup to restore (default: the newest)")
     private String backup = "";
@@ -50,10 +46,6 @@ public final class TargetRestoreOptions {
         return access.repository();
     }
 
-    public boolean list() {
-        return list;
-    }
-
     public String backup() {
         return backup;
     }
@@ -80,7 +72,6 @@ public final class TargetRestoreOptions {
 
     public boolean isSet() {
         return access.isSet()
-                || list
                 || !backup.isEmpty()
                 || nodes != 1
                 || rehearse

@@ -34,10 +34,6 @@ public final class BackupCheck implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        return check(session, file, passphrase);
-    }
-
-    static Outcome check(Session session, String file, PassphraseOption passphrase) throws InterruptedException {
         return Outcome.text(SwarmBackup.describe(SwarmBackup.read(session, file, passphrase)));
     }
 }

@@ -1,7 +1,6 @@
 package org.skep.shell.commands.swarm;
 
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -23,11 +22,7 @@ import org.skep.shell.feature.Features;
 import org.skep.store.backup.Backup;
 import org.skep.store.backup.BackupFile;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code swarm backup}: writes the state needed to restore the swarm to an encrypted file, or the whole swarm to a backup target. */
@@ -36,7 +31,6 @@ import picocli.CommandLine.Parameters;
 @Needs(Permission.MANAGE_SWARM)
 @Command(
         name = "backup",
-        modelTransformer = SwarmBackup.HideListOptions.class,
         description = {
             "Back up the whole swarm to a backup target, or its state to an encrypted file",
             "The backup includes the swarm's secrets and its CA."
@@ -49,10 +43,6 @@ public final class SwarmBackup implements ShellCommand, Validatable {
 
     @Mixin
     private PassphraseOption passphraseOption = new PassphraseOption();
-
-    /** The earlier form of {@code backup check}. */
-    @Option(names = "--check", hidden = true)
-    private boolean check;
 
     @Mixin
     private TargetBackupOptions target = new TargetBackupOptions();
@@ -70,7 +60,7 @@ public final class SwarmBackup implements ShellCommand, Validatable {
 
     @Override
     public void validate() {
-        if (target.isSet() ? !file.isEmpty() || check || passphraseOption.isSet() : file.isEmpty()) {
+        if (target.isSet() ? !file.isEmpty() || passphraseOption.isSet() : file.isEmpty()) {
             throw SkepException.user(
                     "INVALID_ARGUMENT",
                     "specify either a file, or the flags for a backup target",
@@ -82,9 +72,6 @@ public final class SwarmBackup implements ShellCommand, Validatable {
     public Outcome run(Session session) throws InterruptedException {
         if (target.isSet()) {
             return features.call(TargetBackups.class, "swarm backup --target", backups -> backups.run(target, session));
-        }
-        if (check) {
-            return BackupCheck.check(session, file, passphraseOption);
         }
         Backup backup = control.backups().take(nodeConfig.hostname(), nodeConfig.version());
         // seal() encrypts the backup with the passphrase.
@@ -105,18 +92,5 @@ public final class SwarmBackup implements ShellCommand, Validatable {
     static String describe(Backup backup) {
         return "Backup taken on " + backup.madeBy() + " at " + backup.madeAt().truncatedTo(ChronoUnit.SECONDS) + ": "
                 + backup.summary();
-    }
-
-    /** Hides the flags that apply only to the hidden {@code --list} and {@code --status}. */
-    static final class HideListOptions implements IModelTransformer {
-        @Override
-        public CommandSpec transform(CommandSpec spec) {
-            for (String name : List.of("--format", "--quiet", "--no-trunc")) {
-                OptionSpec option = spec.findOption(name);
-                spec.remove(option);
-                spec.addOption(OptionSpec.builder(option).hidden(true).build());
-            }
-            return spec;
-        }
     }
 }

@@ -36,17 +36,10 @@ class SwarmBackupTest {
 
     @Test
     void checkPrintsSummary() {
-        assertThat(run(new SwarmBackup(control, Fakes.CONFIG, new FakeFeatures()), "--check", "b"))
-                .isEqualTo(CONTENT);
+        assertThat(run(new BackupCheck(), "b")).isEqualTo(CONTENT);
         session.file("key", "correct horse battery\n").typing("another passphrase");
-        assertThat(run(
-                        new SwarmBackup(control, Fakes.CONFIG, new FakeFeatures()),
-                        "--check",
-                        "--passphrase-file=key",
-                        "b"))
-                .isEqualTo(CONTENT);
-        assertThatThrownBy(() -> run(new SwarmBackup(control, Fakes.CONFIG, new FakeFeatures()), "--check", "b"))
-                .hasMessage("wrong passphrase for b");
+        assertThat(run(new BackupCheck(), "--passphrase-file=key", "b")).isEqualTo(CONTENT);
+        assertThatThrownBy(() -> run(new BackupCheck(), "b")).hasMessage("wrong passphrase for b");
         session.typing("short");
         assertThatThrownBy(() -> run(new SwarmBackup(control, Fakes.CONFIG, new FakeFeatures()), "c"))
                 .hasMessage("the passphrase has 5 characters");
@@ -93,8 +86,7 @@ class SwarmBackupTest {
         swarm.inactive();
         assertThatThrownBy(() -> run(new SwarmRestore(swarm, control, new FakeFeatures()), "-f", "--rehearse", "b"))
                 .hasMessageContaining("either a file, or --repository");
-        assertThatThrownBy(
-                        () -> run(new SwarmBackup(control, Fakes.CONFIG, new FakeFeatures()), "--schedule=@daily", "c"))
+        assertThatThrownBy(() -> run(new SwarmBackup(control, Fakes.CONFIG, new FakeFeatures()), "--keep-last=3", "c"))
                 .hasMessageContaining("either a file, or the flags");
     }
 }

@@ -8,7 +8,6 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
-import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -40,7 +39,7 @@ public final class BackupStatus implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         LossReport report = backups.report();
-        return format.isSet() ? format.print(tree(report)) : SwarmBackupToTarget.status(report, new ListOptions());
+        return format.isSet() ? format.print(tree(report)) : SwarmBackupToTarget.status(report);
     }
 
     static Map<String, Object> tree(LossReport report) {

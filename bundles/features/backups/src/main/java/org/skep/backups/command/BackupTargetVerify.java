@@ -5,9 +5,11 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.TimeoutOption;
 import org.skep.api.swarm.Swarm;
 import org.skep.backups.state.BackupJob;
 import org.skep.control.access.Needs;
@@ -15,7 +17,6 @@ import org.skep.control.access.Permission;
 import org.skep.control.server.ManagerStore;
 import org.skep.shell.commands.completion.BackupTargetNames;
 import org.skep.shell.commands.feature.RetentionOptions;
-import org.skep.shell.commands.feature.ScheduleOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -39,7 +40,10 @@ public final class BackupTargetVerify implements ShellCommand {
     private String target;
 
     @Mixin
-    private ScheduleOptions options = new ScheduleOptions();
+    private DetachOption detach = new DetachOption();
+
+    @Mixin
+    private TimeoutOption timeout = new TimeoutOption();
 
     private final Swarm swarm;
     private final ManagerStore store;
@@ -52,7 +56,7 @@ public final class BackupTargetVerify implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        return new JobRequest(swarm, store, new BackupJob(BackupJob.Kind.VERIFY, target), options)
+        return new JobRequest(swarm, store, new BackupJob(BackupJob.Kind.VERIFY, target), detach, timeout)
                 .run(new RetentionOptions(), session);
     }
 }

@@ -1,43 +1,33 @@
 package org.skep.backups.command;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
+import org.skep.api.command.TimeoutOption;
 import org.skep.api.swarm.RestoreOptOut;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.backups.coverage.DataInventory;
-import org.skep.backups.coverage.LossReport;
 import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.Retention;
 import org.skep.control.server.ManagerStore;
 import org.skep.shell.commands.feature.RetentionOptions;
-import org.skep.shell.commands.feature.ScheduleOptions;
 import org.skep.shell.commands.progress.WaitLoop;
 
-/** Queues a run of a job and waits for its result. The earlier flags can also change the schedule. */
-record JobRequest(Swarm swarm, ManagerStore store, BackupJob job, ScheduleOptions options) {
+/** Queues a run of a job and waits for its result. */
+record JobRequest(Swarm swarm, ManagerStore store, BackupJob job, DetachOption detach, TimeoutOption timeout) {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     Outcome run(RetentionOptions retention, Session session) throws InterruptedException {
         JobSchedule schedule = new JobSchedule(swarm, store, job);
-        if (options.noSchedule()) {
-            if (options.schedule().isPresent() || options.timezone().isPresent() || retention.isSet()) {
-                throw SkepException.user(
-                        "INVALID_ARGUMENT", "--no-schedule cannot be combined with other settings", "");
-            }
-            return schedule.remove(/* ignoreMissing= */ false);
-        }
-
         schedule.check();
         String id = swarm.compute(tx -> queue(tx, schedule, retention));
-        return options.detach() ? Outcome.done() : await(id, session);
+        return detach.isSet() ? Outcome.done() : await(id, session);
     }
 
     private String queue(SwarmTransaction tx, JobSchedule schedule, RetentionOptions retention) {
@@ -49,7 +39,6 @@ record JobRequest(Swarm swarm, ManagerStore store, BackupJob job, ScheduleOption
         }
         // A restore from a file must not bring back an old run.
         RestoreOptOut.store(tx);
-        options.schedule().ifPresent(cron -> schedule.set(tx, cron, options.timezone(), retention));
         Retention keep = schedule.retentionOfRun(tx, retention);
         // The stored rules could delete the day's last good backup when a user saves damaged data.
         BackupJob.Run run = BackupJob.Run.queued(job, retention.isSet() ? keep : Retention.KEEP_ALL, swarm.now());
@@ -61,13 +50,12 @@ record JobRequest(Swarm swarm, ManagerStore store, BackupJob job, ScheduleOption
         // This manager's copy has the run after this call, and remains readable during an election.
         swarm.view();
         ProgressLines progress = new ProgressLines(session);
-        options.timeout()
-                .await("the " + job, "backup status", () -> WaitLoop.every(POLL_INTERVAL, () -> swarm.localView()
-                                .get(BackupJob.RUN, job.key())
-                                .filter(run -> run.id().equals(id)))
-                        .progress(run -> run.ifPresent(active -> progress.show("", active.step())))
-                        .detachedMessage("The " + job + " continues. \"backup status\" shows the result.")
-                        .until(Optional::isEmpty));
+        timeout.await("the " + job, "backup status", () -> WaitLoop.every(POLL_INTERVAL, () -> swarm.localView()
+                        .get(BackupJob.RUN, job.key())
+                        .filter(run -> run.id().equals(id)))
+                .progress(run -> run.ifPresent(active -> progress.show("", active.step())))
+                .detachedMessage("The " + job + " continues. \"backup status\" shows the result.")
+                .until(Optional::isEmpty));
         BackupJob.Result result = swarm.localView()
                 .get(BackupJob.RESULT, job.key())
                 .filter(last -> last.runId().equals(id))
@@ -84,10 +72,6 @@ record JobRequest(Swarm swarm, ManagerStore store, BackupJob job, ScheduleOption
         if (result.failed()) {
             throw SkepException.state("BACKUP_FAILED", "the " + result.failure(), "");
         }
-        List<String> schedules = options.schedule().isPresent()
-                ? new LossReport(store.localView(), swarm.localView()).jobs()
-                : List.of();
-        return new Outcome.Text(
-                Stream.concat(Stream.of(result.summary()), schedules.stream()).toList());
+        return Outcome.text(result.summary());
     }
 }

@@ -53,22 +53,8 @@ public final class SwarmBackupToTarget implements TargetBackups {
 
     @Override
     public Outcome run(TargetBackupOptions options, Session session) throws InterruptedException {
-        boolean changes = options.schedule().isSet() || options.retention().isSet();
-        if (options.status() && (changes || options.list() || !options.target().isEmpty())
-                || options.list() && changes) {
-            throw SkepException.user(
-                    "INVALID_ARGUMENT",
-                    (options.status() ? "--status" : "--list") + " cannot be combined with the flags of a backup",
-                    "");
-        }
-        if (options.status()) {
-            return status(report(), options.listOptions());
-        }
-        if (options.list()) {
-            return list(options.target(), options.listOptions());
-        }
         BackupJob job = new BackupJob(BackupJob.Kind.BACKUP, targetName(options.target(), swarm.view()));
-        return new JobRequest(swarm, store, job, options.schedule()).run(options.retention(), session);
+        return new JobRequest(swarm, store, job, options.detach(), options.timeout()).run(options.retention(), session);
     }
 
     LossReport report() throws InterruptedException {
@@ -93,11 +79,9 @@ public final class SwarmBackupToTarget implements TargetBackups {
                 : requested;
     }
 
-    static Outcome status(LossReport report, ListOptions options) {
-        Outcome table = Outcome.table(STATUS_COLUMNS, report.lines(), options);
-        return options.format().isEmpty() && !options.quiet()
-                ? new Outcome.Several(List.of(table, Outcome.text(""), new Outcome.Text(report.jobs())), List.of())
-                : table;
+    static Outcome status(LossReport report) {
+        Outcome table = Outcome.table(STATUS_COLUMNS, report.lines(), new ListOptions());
+        return new Outcome.Several(List.of(table, Outcome.text(""), new Outcome.Text(report.jobs())), List.of());
     }
 
     static Outcome list(List<VolumeSnapshot> backups, ListOptions options) {

@@ -75,9 +75,6 @@ public final class SwarmRestoreFromTarget implements TargetRestores {
         if (options.nodes() < 1) {
             throw SkepException.user("INVALID_ARGUMENT", "invalid --nodes " + options.nodes(), "use 1 or more");
         }
-        if (options.list()) {
-            return list(options.access(), request.passwordFile(), new ListOptions(), session);
-        }
         StoredBackupTarget access = access(options.access(), request.passwordFile(), session);
         if (isInSwarm()) {
             resume(request);

@@ -39,17 +39,11 @@ public final class BackupPolicyOptions {
             description = "Time limit of a backup (default 1h in mode stop, otherwise 24h)")
     private com.google.protobuf.Duration timeout;
 
-    // The next two flags are for "--save", the earlier form of "volume update".
-    @Option(names = "--verify", hidden = true)
-    private String verify;
-
-    @Option(names = "--exclude", hidden = true)
-    private Boolean exclude;
-
     @Mixin
     private RetentionOptions retention = new RetentionOptions();
 
     VolumeBackupSettings settings() {
-        return new VolumeBackupSettings(target, mode, before, timeout, verify, exclude, retention);
+        return new VolumeBackupSettings(
+                target, mode, before, timeout, /* verify= */ null, /* exclude= */ null, retention);
     }
 }

@@ -10,8 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.ShellCommand;
 import org.skep.protocol.Annotations;
@@ -33,6 +31,7 @@ import org.skep.shell.commands.listing.LastBackupText;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeSession;
+import org.skep.shell.commands.volume.VolumeBackupSettings;
 import org.skep.shell.commands.volume.VolumeUpdate;
 
 class VolumeBackupCommandsTest {
@@ -70,9 +69,12 @@ class VolumeBackupCommandsTest {
 
     @Test
     void backupOnDemandUsesStoredSettingsExceptRetention() {
-        run(
-                new VolumeBackup(control),
-                "data --schedule @daily --target offsite --mode stop --before dump --keep-daily 7");
+        VolumeBackupPolicy.Builder stored = VolumeBackupPolicy.newBuilder().setSchedule("@daily");
+        stored.getKeepBuilder().setDaily(7);
+        Volume.Builder volume = control.volumes.get(0).toBuilder();
+        volume.getSpecBuilder().setBackup(stored);
+        control.volumes.set(0, volume.build());
+        run(new VolumeUpdate(control), "data --backup-target offsite --backup-mode stop --backup-before dump");
         assertThat(backups.runs).isEmpty();
         assertThat(control.volumes.get(0).getSpec().getBackup().getKeep().getDaily())
                 .isEqualTo(7);
@@ -86,7 +88,7 @@ class VolumeBackupCommandsTest {
         assertThat(policy.hasKeep()).isFalse();
         assertThat(run(new VolumeSnapshots(control), "data -q")).isEqualTo("01234567");
 
-        run(new VolumeBackup(control), "data --no-schedule");
+        VolumeBackupSettings.unschedule(control, control.volumes.get(0), session);
         assertThat(control.volumes.get(0).getSpec().getBackup())
                 .as("the settings that backups of the swarm use")
                 .isEqualTo(VolumeBackupPolicy.newBuilder()
@@ -157,17 +159,10 @@ class VolumeBackupCommandsTest {
         assertThat(LastBackupText.of(control.volumes.get(0), Instant.EPOCH)).isEqualTo("Failed");
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "data --exclude, --verify and --exclude require --save or --schedule",
-        "data --save, --save requires a setting",
-        "data --mode frozen, invalid backup mode frozen",
-        "data --cancel --mode stop, --cancel cannot be combined with other flags",
-        "data --no-schedule --schedule @daily, --no-schedule cannot be combined with other flags",
-        "data --schedule-timezone UTC, --schedule-timezone requires --schedule"
-    })
-    void refusesInvalidFlags(String line, String message) {
-        assertThatThrownBy(() -> run(new VolumeBackup(control), line)).hasMessage(message);
+    @Test
+    void refusesInvalidMode() {
+        assertThatThrownBy(() -> run(new VolumeBackup(control), "data --mode frozen"))
+                .hasMessage("invalid backup mode frozen");
         assertThat(backups.runs).isEmpty();
         assertThat(backups.cancelled).isEmpty();
     }
@@ -235,10 +230,10 @@ class VolumeBackupCommandsTest {
 
     @Test
     void savesSettingsWithoutABackup() {
-        run(new VolumeBackup(control), "data --save --verify check --exclude");
+        run(new VolumeUpdate(control), "data --backup-verify check --backup-exclude");
         assertThat(control.volumes.get(0).getSpec().getBackup().getExclude()).isTrue();
 
-        run(new VolumeBackup(control), "data --save --exclude=false");
+        run(new VolumeUpdate(control), "data --backup-exclude=false");
 
         VolumeBackupPolicy stored = control.volumes.get(0).getSpec().getBackup();
         assertThat(stored.getExclude()).isFalse();

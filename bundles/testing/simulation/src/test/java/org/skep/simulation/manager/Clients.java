@@ -28,6 +28,7 @@ import org.skep.api.command.Role;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
 import org.skep.api.node.ManagerStart;
+import org.skep.backups.command.BackupSchedule;
 import org.skep.control.access.Principal;
 import org.skep.control.client.ControlClient;
 import org.skep.control.client.LocalNodeInfo;
@@ -174,6 +175,7 @@ public final class Clients implements AutoCloseable {
             case "volume move" -> new VolumeMoveCommand(control);
             case "volume update" -> new VolumeUpdate(control);
             case "volume backup" -> new VolumeBackup(control);
+            case "backup schedule" -> new BackupSchedule(manager.plugin("backups"), manager.control.store(), control);
             case "volume restore" -> new VolumeRestore(control);
             case "volume cancel" -> new VolumeCancel(control);
             case "volume rm" -> new VolumeRm(control);
