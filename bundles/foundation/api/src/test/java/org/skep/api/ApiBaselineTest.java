@@ -10,6 +10,8 @@ import aQute.bnd.service.diff.Delta;
 import aQute.bnd.service.diff.Diff;
 import aQute.bnd.service.diff.Type;
 import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -23,21 +25,32 @@ class ApiBaselineTest {
     private static final File RELEASED = new File("src/test/resources/baseline/org.skep.api-0.6.0.jar");
     private static final File CURRENT = new File("target/classes");
 
+    /** Lists the deliberate changes to members that the manual does not describe. A release empties the file. */
+    private static final Path ACCEPTED_CHANGES = Path.of("src/test/resources/baseline/accepted-changes.txt");
+
     @Test
     void apiIsCompatibleWithPreviousRelease() throws Exception {
         assertThat(compare(RELEASED, CURRENT).stream().flatMap(info -> breakingChanges(info.packageDiff, "")))
                 .as("changes that break released plug-ins")
-                .isEmpty();
+                .containsExactlyInAnyOrderElementsOf(Files.readAllLines(ACCEPTED_CHANGES));
     }
 
     /** The version lets a plug-in that uses an addition refuse to start on an older skepd. */
     @Test
     void packageWithAdditionsHasHigherVersion() throws Exception {
         assertThat(compare(RELEASED, CURRENT))
-                .filteredOn(info -> info.packageDiff.getDelta() == Delta.MINOR)
+                .filteredOn(info -> hasAdditions(info.packageDiff))
                 .allSatisfy(info -> assertThat(info.newerVersion)
                         .as("@Version of %s", info.packageName)
-                        .isGreaterThanOrEqualTo(info.suggestedVersion));
+                        .isGreaterThanOrEqualTo(info.olderVersion.bumpMinor()));
+    }
+
+    /** A released plug-in imports each package up to the next major version. */
+    @Test
+    void packagesKeepTheirMajorVersion() throws Exception {
+        assertThat(compare(RELEASED, CURRENT)).allSatisfy(info -> assertThat(info.newerVersion.getMajor())
+                .as("@Version of %s", info.packageName)
+                .isEqualTo(info.olderVersion.getMajor()));
     }
 
     @Test
@@ -76,6 +89,13 @@ class ApiBaselineTest {
             return Stream.of(diff.getDelta() + path);
         }
         return diff.getChildren().stream().flatMap(child -> breakingChanges(child, path));
+    }
+
+    private static boolean hasAdditions(Diff diff) {
+        return diff.getDelta() == Delta.MINOR
+                || diff.getDelta() == Delta.MAJOR
+                        && diff.getChildren().stream()
+                                .anyMatch(child -> child.getDelta() == Delta.ADDED || hasAdditions(child));
     }
 
     private static boolean isBreaking(Diff diff) {

@@ -42,8 +42,7 @@ class WorkerPluginsTest extends WorkerTestBase {
         }
 
         @Override
-        @SuppressWarnings("deprecation")
-        public void bring(String digest, byte[] jar) throws InterruptedException {
+        public void install(String digest, byte[] jar) throws InterruptedException {
             start.acquire();
             start.release();
             if (!refusal.isEmpty()) {

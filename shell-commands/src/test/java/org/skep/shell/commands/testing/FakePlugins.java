@@ -135,8 +135,7 @@ public final class FakePlugins implements SwarmBundles {
     }
 
     @Override
-    @SuppressWarnings("deprecation")
-    public void bring(String digest, byte[] jar) {
+    public void install(String digest, byte[] jar) {
         throw new UnsupportedOperationException();
     }
 }

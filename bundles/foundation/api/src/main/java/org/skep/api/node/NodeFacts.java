@@ -8,13 +8,7 @@ package org.skep.api.node;
 public interface NodeFacts {
 
     /** Called with each session update. */
-    default void onUpdate(Facts facts) {
-        told(facts);
-    }
-
-    /** @deprecated Call {@link #onUpdate}. */
-    @Deprecated(since = "0.5.0")
-    void told(Facts facts);
+    void onUpdate(Facts facts);
 
     /**
      * Called when the managers reject this node, because the node was removed from the swarm or the node's certificate

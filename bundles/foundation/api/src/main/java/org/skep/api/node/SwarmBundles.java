@@ -41,13 +41,7 @@ public interface SwarmBundles {
      * @param digest the digest of the jar, which {@link #present} then reports for the bundle
      * @throws org.skep.api.SkepException for the same reasons as {@link #check}, or if the bundle does not start
      */
-    default void install(String digest, byte[] jar) throws InterruptedException {
-        bring(digest, jar);
-    }
-
-    /** @deprecated Call {@link #install(String, byte[])}. */
-    @Deprecated(since = "0.5.0")
-    void bring(String digest, byte[] jar) throws InterruptedException;
+    void install(String digest, byte[] jar) throws InterruptedException;
 
     /**
      * Like {@link #install(String, byte[])}, with a time limit for the start of the bundle's components.
@@ -56,15 +50,7 @@ public interface SwarmBundles {
      */
     default void install(String digest, byte[] jar, Duration startTimeout, BooleanSupplier cancelled)
             throws InterruptedException {
-        bring(digest, jar, startTimeout, cancelled);
-    }
-
-    /** @deprecated Call {@link #install(String, byte[], Duration, BooleanSupplier)}. */
-    @SuppressWarnings("InlineMeSuggester")
-    @Deprecated(since = "0.5.0")
-    default void bring(String digest, byte[] jar, Duration startTimeout, BooleanSupplier cancelled)
-            throws InterruptedException {
-        bring(digest, jar);
+        install(digest, jar);
     }
 
     /**
@@ -75,7 +61,7 @@ public interface SwarmBundles {
     default void install(Map<String, byte[]> jars, Duration startTimeout, Predicate<String> isDesired)
             throws InterruptedException {
         for (Map.Entry<String, byte[]> jar : jars.entrySet()) {
-            bring(jar.getKey(), jar.getValue(), startTimeout, () -> !isDesired.test(jar.getKey()));
+            install(jar.getKey(), jar.getValue(), startTimeout, () -> !isDesired.test(jar.getKey()));
         }
     }
 
@@ -109,12 +95,6 @@ public interface SwarmBundles {
 
         public State {
             waiting = List.copyOf(waiting);
-        }
-
-        /** @deprecated Call {@link #problem}. */
-        @Deprecated(since = "0.5.0")
-        public String trouble() {
-            return problem;
         }
 
         public State(String digest, String problem) {

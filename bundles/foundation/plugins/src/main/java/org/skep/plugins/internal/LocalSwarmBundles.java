@@ -118,15 +118,13 @@ public final class LocalSwarmBundles implements SwarmBundles {
     }
 
     @Override
-    @SuppressWarnings("deprecation")
-    public void bring(String digest, byte[] jar) throws InterruptedException {
-        bring(digest, jar, Plugins.START_TIMEOUT, () -> false);
+    public void install(String digest, byte[] jar) throws InterruptedException {
+        install(digest, jar, Plugins.START_TIMEOUT, () -> false);
     }
 
     /** Installs the plug-in, or updates it if another version is installed. */
     @Override
-    @SuppressWarnings("deprecation")
-    public void bring(String digest, byte[] jar, Duration startTimeout, BooleanSupplier cancelled)
+    public void install(String digest, byte[] jar, Duration startTimeout, BooleanSupplier cancelled)
             throws InterruptedException {
         install(Map.of(digest, jar), startTimeout, each -> !each.equals(digest) || !cancelled.getAsBoolean());
     }

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Promotes or demotes this node when the managers assign the node a new role in a session message. The message with the
  * newest node version takes effect, even during a role change; older messages are ignored, whichever manager sends
- * those messages. The agent passes session messages to {@link #told} and rejections of this node to {@link #refused}.
+ * those messages. The agent passes session messages to {@link #onUpdate} and rejections of this node to {@link #refused}.
  */
 public final class LocalRoleController implements NodeFacts {
 
@@ -88,8 +88,7 @@ public final class LocalRoleController implements NodeFacts {
     }
 
     @Override
-    @SuppressWarnings("deprecation")
-    public void told(Facts update) {
+    public void onUpdate(Facts update) {
         synchronized (this) {
             // update.lasting() means that the session has outlasted any former leader, so the message is authoritative
             // even if its version is older.

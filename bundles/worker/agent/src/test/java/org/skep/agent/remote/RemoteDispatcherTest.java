@@ -155,8 +155,7 @@ class RemoteDispatcherTest {
         dispatcher.setDaemon(failures::add);
         dispatcher.setFacts(new NodeFacts() {
             @Override
-            @SuppressWarnings("deprecation")
-            public void told(Facts sessionMessages) {}
+            public void onUpdate(Facts sessionMessages) {}
 
             @Override
             public void refused(String reason) {
