@@ -1,18 +1,14 @@
 package org.skep.api.util;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * The registered drivers of one type, by name. Thread-safe.
  *
- * <p>Version 0.5.0 and earlier accepted several bundles with one driver name, and used the bundle with the highest ID
- * after a restart. This table selects the same bundle, in any order of registration.
+ * <p>If several bundles register one name, the table returns none of their drivers, because each may have the data.
  */
 public final class DriverTable<T> {
 
@@ -33,21 +29,21 @@ public final class DriverTable<T> {
         entries.removeIf(entry -> entry.driver() == driver);
     }
 
-    public Optional<T> get(String name) {
-        return byBundle(name).values().stream().findFirst();
+    public synchronized Optional<T> get(String name) {
+        List<Entry<T>> named =
+                entries.stream().filter(entry -> entry.name().equals(name)).toList();
+        return named.stream().map(Entry::bundleId).distinct().count() == 1
+                ? Optional.of(named.get(named.size() - 1).driver())
+                : Optional.empty();
     }
 
-    /** Returns the drivers with this name by bundle ID, starting with the result of {@link #get}. */
-    public synchronized NavigableMap<Long, T> byBundle(String name) {
-        NavigableMap<Long, T> drivers = new TreeMap<>(Comparator.reverseOrder());
-        entries.stream()
-                .filter(entry -> entry.name().equals(name))
-                .forEach(entry -> drivers.put(entry.bundleId(), entry.driver()));
-        return drivers;
-    }
-
-    /** Returns the sorted names. */
+    /** Returns the sorted names of the drivers that {@link #get} returns. */
     public synchronized List<String> names() {
-        return entries.stream().map(Entry::name).distinct().sorted().toList();
+        return entries.stream()
+                .map(Entry::name)
+                .distinct()
+                .filter(name -> get(name).isPresent())
+                .sorted()
+                .toList();
     }
 }

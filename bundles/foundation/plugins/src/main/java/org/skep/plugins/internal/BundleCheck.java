@@ -3,8 +3,6 @@ package org.skep.plugins.internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
@@ -14,8 +12,6 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.check.Finding;
 import org.skep.api.check.HostCheck;
-import org.skep.api.node.DriverConflict;
-import org.skep.api.volume.VolumeDriver;
 
 /** Reports bundles that are stopped or have failed, and drivers with several owners. */
 @Component
@@ -61,22 +57,19 @@ public final class BundleCheck implements HostCheck {
                 .rejections()
                 .forEach(rejection -> findings.add(
                         Finding.warning(rejection, effect, "Replace or delete the file in the deploy directory.")));
-        DriverOwners.installed(installer, DriverName::providedBy)
-                .conflicts()
-                .forEach(conflict -> findings.add(describe(conflict)));
+        DriverOwners.installed(installer, DriverName::providedBy).byDriver().forEach((driver, owners) -> {
+            if (owners.size() > 1) {
+                findings.add(describeDuplicate(driver, owners));
+            }
+        });
         return findings;
     }
 
-    private static Finding describe(DriverConflict conflict) {
-        NavigableMap<Long, String> bundles = new TreeMap<>(conflict.bundles());
-        String selected = bundles.lastEntry().getValue();
+    private static Finding describeDuplicate(DriverName driver, List<Bundle> owners) {
         return Finding.error(
-                "the bundles " + String.join(" and ", bundles.values()) + " provide the same "
-                        + new DriverName(conflict.type(), conflict.name()),
-                conflict.type() == VolumeDriver.class
-                        ? "A volume uses the bundle that reports its data, and otherwise " + selected
-                                + ". Tasks wait if several bundles have data, or if a bundle is stopped."
-                        : "Networks use " + selected + ".",
+                "the bundles " + owners.stream().map(Bundle::getSymbolicName).collect(Collectors.joining(" and "))
+                        + " provide the same " + driver,
+                "The node uses neither driver while both bundles are active.",
                 "Move any data to the driver that you keep. Then run \"plugin rm\" or \"bundle uninstall\".");
     }
 

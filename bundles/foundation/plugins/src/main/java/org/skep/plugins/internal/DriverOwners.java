@@ -5,15 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.osgi.framework.Bundle;
 import org.skep.api.SkepException;
-import org.skep.api.node.DriverConflict;
 
-/**
- * The bundles that provide each driver, at one moment. A name has one owner, unless version 0.5.0 or earlier has
- * installed a second owner.
- */
+/** The bundles that provide each driver, at one moment. */
 record DriverOwners(Map<DriverName, List<Bundle>> byDriver) {
 
     /** The owners on this node, including stopped bundles. */
@@ -34,17 +29,6 @@ record DriverOwners(Map<DriverName, List<Bundle>> byDriver) {
             }
         }
         return new DriverOwners(owners);
-    }
-
-    List<DriverConflict> conflicts() {
-        return byDriver.keySet().stream()
-                .filter(driver -> owners(driver).size() > 1)
-                .map(driver -> new DriverConflict(
-                        driver.type(),
-                        driver.name(),
-                        owners(driver).stream()
-                                .collect(Collectors.toMap(Bundle::getBundleId, Bundle::getSymbolicName))))
-                .toList();
     }
 
     private List<Bundle> owners(DriverName driver) {

@@ -2,7 +2,6 @@ package org.skep.plugins.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import java.io.ByteArrayInputStream;
 import java.lang.reflect.Proxy;
@@ -20,7 +19,6 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.SynchronousBundleListener;
 import org.skep.api.check.Finding;
 import org.skep.api.network.NetworkDriver;
-import org.skep.api.node.DriverConflict;
 import org.skep.api.node.DriverUsageSource;
 import org.skep.api.node.SwarmBundles;
 import org.skep.api.volume.VolumeDriver;
@@ -124,19 +122,14 @@ class DriverOwnershipTest {
         BundleContext context = framework.context();
         preinstall(PluginFiles.location("a"), volume("a", 1, "dir"));
         preinstall(PluginFiles.location("fork"), volume("fork", 1, "dir"));
-        DriverConflictTracker tracker = new DriverConflictTracker(context, installer);
-        tracker.start();
 
-        assertThat(context.getServiceReferences(DriverConflict.class, null))
-                .flatMap(service -> context.getService(service).bundles().values())
-                .containsExactlyInAnyOrder("a", "fork");
         assertThat(new BundleCheck(context, installer, framework.diagnosis(), deployments).run())
                 .map(Finding::problem)
                 .contains("the bundles a and fork provide the same volume driver dir");
 
         plugins.uninstall("fork").apply();
-        await().until(() -> context.getServiceReference(DriverConflict.class) == null);
-        tracker.close();
+        assertThat(new BundleCheck(context, installer, framework.diagnosis(), deployments).run())
+                .noneMatch(finding -> finding.problem().contains("provide the same"));
     }
 
     private void useVolumeDriver(String name) {

@@ -1,12 +1,9 @@
 package org.skep.agent.support;
 
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,13 +15,14 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.network.HostNetworking;
 import org.skep.api.network.NetworkDriver;
-import org.skep.api.node.DriverConflict;
 import org.skep.api.node.EngineAddress;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.api.util.DriverTable;
 import org.skep.api.volume.VolumeDriver;
 import org.skep.protocol.VolumeLocations;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the runtime, volume and network drivers of this node. Bundles can register and unregister drivers at any time.
@@ -32,6 +30,7 @@ import org.skep.protocol.VolumeLocations;
 @Component(service = DriverRegistry.class)
 public final class DriverRegistry {
 
+    private static final Logger LOG = LoggerFactory.getLogger(DriverRegistry.class);
     private static final Map<NodeConfig.RuntimeChoice, String> CONFIGURED_RUNTIME_NAMES = Map.of(
             NodeConfig.RuntimeChoice.AUTO, "",
             NodeConfig.RuntimeChoice.DOCKER, "docker",
@@ -41,7 +40,6 @@ public final class DriverRegistry {
     private final Set<String> localDataDrivers = new TreeSet<>();
     private final Set<String> temporaryDataDrivers = new TreeSet<>();
     private final DriverTable<NetworkDriver> networkDrivers = new DriverTable<>();
-    private final List<DriverConflict> conflicts = new ArrayList<>();
     private final Set<String> seenNetworkDrivers = new HashSet<>();
     private final Set<HostNetworking> hostNetworkingProviders = new LinkedHashSet<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -61,7 +59,7 @@ public final class DriverRegistry {
             target = "(skep.driver=*)")
     public void addVolumeDriver(VolumeDriver driver, Map<String, Object> properties) {
         synchronized (this) {
-            volumeDrivers.add(driver, properties);
+            add(volumeDrivers, driver, properties);
             temporaryDataDrivers.remove(name(properties));
             if (String.valueOf(properties.get(VolumeDriver.TEMPORARY_DATA)).equals("true")) {
                 temporaryDataDrivers.add(name(properties));
@@ -71,7 +69,7 @@ public final class DriverRegistry {
                     && !String.valueOf(properties.get(VolumeDriver.LOCAL_DATA)).equals("false")
                     && !name(properties).equals(VolumeLocations.LOCAL_DRIVER)) {
                 localDataDrivers.add(name(properties));
-            } else if (volumeDrivers.byBundle(name(properties)).size() == 1) {
+            } else if (volumeDrivers.get(name(properties)).isPresent()) {
                 localDataDrivers.remove(name(properties));
             }
         }
@@ -91,7 +89,7 @@ public final class DriverRegistry {
             target = "(skep.driver=*)")
     public void addNetworkDriver(NetworkDriver driver, Map<String, Object> properties) {
         synchronized (this) {
-            networkDrivers.add(driver, properties);
+            add(networkDrivers, driver, properties);
             seenNetworkDrivers.add(name(properties));
         }
         notifyListeners();
@@ -137,47 +135,21 @@ public final class DriverRegistry {
         notifyListeners();
     }
 
-    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    public void addConflict(DriverConflict conflict) {
-        synchronized (this) {
-            conflicts.add(conflict);
+    private static <T> void add(DriverTable<T> table, T driver, Map<String, Object> properties) {
+        table.add(driver, properties);
+        if (table.get(name(properties)).isEmpty()) {
+            LOG.error(
+                    "Cannot use the driver {}: several bundles provide it. Run \"doctor\" for their names.",
+                    name(properties));
         }
-        notifyListeners();
     }
 
-    public void removeConflict(DriverConflict conflict) {
-        synchronized (this) {
-            conflicts.remove(conflict);
-        }
-        notifyListeners();
-    }
-
-    /** If several bundles declare the name, all must have started, because each may have the data of a volume. */
     public synchronized Optional<VolumeDriver> volumeDriver(String name) {
-        NavigableMap<Long, VolumeDriver> registered = volumeDrivers.byBundle(name);
-        Map<Long, String> declared = conflictingBundles(VolumeDriver.class, name);
-        if (!registered.keySet().containsAll(declared.keySet())) {
-            return Optional.empty();
-        }
-        return registered.size() > 1
-                ? Optional.of(new CompositeVolumeDriver(registered, declared))
-                : volumeDrivers.get(name);
+        return volumeDrivers.get(name);
     }
 
-    /** If several bundles declare the name, only the bundle with the highest ID provides the driver. */
     public synchronized Optional<NetworkDriver> networkDriver(String name) {
-        Set<Long> declared = conflictingBundles(NetworkDriver.class, name).keySet();
-        return declared.isEmpty()
-                ? networkDrivers.get(name)
-                : Optional.ofNullable(networkDrivers.byBundle(name).get(Collections.max(declared)));
-    }
-
-    private Map<Long, String> conflictingBundles(Class<?> type, String name) {
-        return conflicts.stream()
-                .filter(conflict -> conflict.type() == type && conflict.name().equals(name))
-                .findFirst()
-                .map(DriverConflict::bundles)
-                .orElse(Map.of());
+        return networkDrivers.get(name);
     }
 
     /**
