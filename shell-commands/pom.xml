@@ -23,6 +23,10 @@
       <artifactId>org.skep.api</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.skep</groupId>
       <artifactId>org.skep.shell</artifactId>
     </dependency>

@@ -123,6 +123,9 @@
         <include>org.skep:org.skep.grpc</include>
         <include>org.bouncycastle:*</include>
         <include>dnsjava:dnsjava</include>
+        <include>org.apache.commons:commons-compress</include>
+        <include>org.apache.commons:commons-lang3</include>
+        <include>commons-io:commons-io</include>
       </includes>
     </dependencySet>
     <dependencySet>

@@ -213,8 +213,9 @@ class ArchitectureIT {
     @MethodSource("managerPlugins")
     void pluginImportsOnlyThePublicApi(Path jar) {
         assertThat(BundleManifests.imports(jar))
-                .allMatch(name -> name.matches(
-                        "(org\\.skep\\.api|picocli|org\\.(apache\\.sshd|xml\\.sax|slf4j|osgi)|javax?)(\\..+)?"));
+                .allMatch(
+                        name -> name.matches(
+                                "(org\\.skep\\.api|picocli|org\\.(apache\\.(sshd|commons\\.compress)|xml\\.sax|slf4j|osgi)|javax?)(\\..+)?"));
     }
 
     /** Otherwise a manager that is starting or stopping would report the bundle's methods as stopped. */

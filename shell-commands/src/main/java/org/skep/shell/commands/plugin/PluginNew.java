@@ -1,7 +1,6 @@
 package org.skep.shell.commands.plugin;
 
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -16,9 +15,9 @@ import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
-import org.skep.api.file.TarWriter;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.shell.commands.TextArchive;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -74,7 +73,7 @@ public final class PluginNew implements ShellCommand, Validatable {
         if (tar) {
             Map<String, String> entries = new TreeMap<>();
             files.forEach((path, content) -> entries.put(name + "/" + path, content));
-            session.write("-", TarWriter.of(entries, Instant.now().getEpochSecond()));
+            session.write("-", TextArchive.of(entries));
             return Outcome.done();
         }
         String alternative = "send \"plugin new " + kind + " " + name + " --tar\", and pipe the output to \"tar x\"";

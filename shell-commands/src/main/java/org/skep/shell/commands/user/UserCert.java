@@ -1,6 +1,5 @@
 package org.skep.shell.commands.user;
 
-import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
 import org.osgi.service.component.annotations.Activate;
@@ -12,9 +11,9 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
-import org.skep.api.file.TarWriter;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.shell.commands.TextArchive;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -49,8 +48,7 @@ public final class UserCert implements ShellCommand {
                     "extract it into a directory for DOCKER_CERT_PATH: skep user cert " + name + " | tar xC DIR");
         }
         Map<String, String> files = users.issueCertificate(name, session);
-        session.out()
-                .writeBytes(TarWriter.of(new TreeMap<>(files), Instant.now().getEpochSecond()));
+        session.out().writeBytes(TextArchive.of(new TreeMap<>(files)));
         session.out().flush();
         return Outcome.done();
     }

@@ -7,7 +7,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.attribute.FileTime;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPOutputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.eclipse.jgit.lib.Constants;
 import org.eclipse.jgit.lib.FileMode;
 import org.eclipse.jgit.lib.ObjectId;
@@ -16,7 +21,6 @@ import org.eclipse.jgit.lib.ObjectReader;
 import org.eclipse.jgit.revwalk.RevCommit;
 import org.eclipse.jgit.treewalk.TreeWalk;
 import org.skep.api.SkepException;
-import org.skep.api.file.TarWriter;
 
 /** Converts a directory of a commit to a compressed archive in memory. */
 final class TreeArchiver {
@@ -34,6 +38,7 @@ final class TreeArchiver {
     private final long maxBytes;
     private final ByteArrayOutputStream archive = new ByteArrayOutputStream();
     private long fileBytes;
+    private FileTime commitTime;
 
     TreeArchiver(ObjectReader objects, long maxBytes) {
         this.objects = objects;
@@ -42,10 +47,17 @@ final class TreeArchiver {
 
     Repositories.Snapshot archive(RevCommit commit, String directory) throws IOException, InterruptedException {
         ObjectId tree = findTree(commit, directory);
+        commitTime = FileTime.from(commit.getCommitTime(), TimeUnit.SECONDS);
         try (OutputStream out = new BufferedOutputStream(new GZIPOutputStream(archive));
                 TreeWalk walk = new TreeWalk(objects)) {
-            TarWriter tar = new TarWriter(out, commit.getCommitTime());
-            tar.comment(commit.name());
+            TarArchiveOutputStream tar = new TarArchiveOutputStream(out, StandardCharsets.UTF_8.name());
+            tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
+            tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
+            tar.setAddPaxHeadersForNonAsciiNames(true);
+            // "git archive" also stores the commit ID in a global comment.
+            TarArchiveEntry header = entry("pax_global_header", TarConstants.LF_PAX_GLOBAL_EXTENDED_HEADER, 0644);
+            header.addPaxHeader("comment", commit.name());
+            tar.putArchiveEntry(header);
             walk.addTree(tree);
             for (int entries = 1; walk.next(); entries++) {
                 if (Thread.interrupted()) {
@@ -74,14 +86,15 @@ final class TreeArchiver {
         }
     }
 
-    private void add(TreeWalk walk, TarWriter tar) throws IOException {
+    private void add(TreeWalk walk, TarArchiveOutputStream tar) throws IOException {
         String path = walk.getPathString();
         FileMode mode = walk.getFileMode(0);
         if (walk.getPathLength() > MAX_PATH_BYTES) {
             throw invalid("a path is longer than " + MAX_PATH_BYTES + " bytes", "");
         }
         if (walk.isSubtree()) {
-            tar.directory(path);
+            tar.putArchiveEntry(entry(path + "/", TarConstants.LF_DIR, 0755));
+            tar.closeArchiveEntry();
             walk.enterSubtree();
             return;
         }
@@ -94,15 +107,27 @@ final class TreeArchiver {
             throw tooLarge(maxBytes);
         }
         if (FileMode.SYMLINK.equals(mode.getBits())) {
-            tar.link(path, text(content, MAX_PATH_BYTES));
+            TarArchiveEntry link = entry(path, TarConstants.LF_SYMLINK, 0777);
+            link.setLinkName(text(content, MAX_PATH_BYTES));
+            tar.putArchiveEntry(link);
         } else if (content.getSize() < MAX_LFS_POINTER_BYTES
                 && text(content, MAX_LFS_POINTER_BYTES).startsWith(LFS_POINTER)) {
             throw invalid(path + " is stored in Git LFS, which is not supported", "commit the file itself");
         } else {
-            try (InputStream in = content.openStream()) {
-                tar.file(path, FileMode.EXECUTABLE_FILE.equals(mode.getBits()) ? 0755 : 0644, content.getSize(), in);
-            }
+            TarArchiveEntry file =
+                    entry(path, TarConstants.LF_NORMAL, FileMode.EXECUTABLE_FILE.equals(mode.getBits()) ? 0755 : 0644);
+            file.setSize(content.getSize());
+            tar.putArchiveEntry(file);
+            content.copyTo(tar);
         }
+        tar.closeArchiveEntry();
+    }
+
+    private TarArchiveEntry entry(String path, byte type, int mode) {
+        TarArchiveEntry entry = new TarArchiveEntry(path, type, /* preserveAbsolutePath= */ true);
+        entry.setMode(mode);
+        entry.setLastModifiedTime(commitTime);
+        return entry;
     }
 
     private static String text(ObjectLoader content, int maxBytes) throws IOException {
