@@ -94,6 +94,7 @@
         <include>org.skep:org.skep.api</include>
         <include>org.apache.felix:org.apache.felix.framework</include>
         <include>info.picocli:picocli</include>
+        <include>org.snakeyaml:snakeyaml-engine</include>
         <include>org.slf4j:slf4j-api</include>
         <include>org.slf4j:jul-to-slf4j</include>
         <include>ch.qos.logback:logback-classic</include>

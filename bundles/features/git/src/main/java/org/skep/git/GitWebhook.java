@@ -2,6 +2,7 @@ package org.skep.git;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.skep.api.file.TextLines;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.webhook.WebhookHandler;
@@ -22,7 +23,7 @@ record GitWebhook(Swarm swarm) implements WebhookHandler {
                 .map(stack -> stack.source().webhookSecret())
                 .filter(secret -> !secret.isEmpty())
                 .flatMap(view::secret)
-                .map(secret -> secret.reveal().replace("\uFEFF", "").strip())
+                .map(secret -> TextLines.stripByteOrderMark(secret.reveal()).strip())
                 .filter(secret -> !secret.isEmpty());
         // The response does not reveal which stacks exist.
         if (key.isEmpty() || !WebhookSignature.isValid(request, key.get())) {

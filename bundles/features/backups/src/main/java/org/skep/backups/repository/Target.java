@@ -14,6 +14,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.file.DirectoryTree;
 import org.skep.api.file.DurableFile;
+import org.skep.api.file.TextLines;
 import org.skep.api.util.RequestMemory;
 import org.skep.api.util.Sha256;
 import org.skep.backups.state.Retention;
@@ -179,11 +180,9 @@ public class Target {
             if (!e.code().equals("WRONG_PASSPHRASE")) {
                 throw e;
             }
+            String stripped = TextLines.stripByteOrderMark(password);
             return BackupFile.open(
-                    name,
-                    file,
-                    passphrase(
-                            password.startsWith(BYTE_ORDER_MARK) ? password.substring(1) : BYTE_ORDER_MARK + password));
+                    name, file, passphrase(stripped.equals(password) ? BYTE_ORDER_MARK + password : stripped));
         }
     }
 

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
@@ -30,6 +31,7 @@ import org.eclipse.jgit.transport.http.HttpConnection;
 import org.eclipse.jgit.transport.http.HttpConnectionFactory;
 import org.eclipse.jgit.transport.http.JDKHttpConnection;
 import org.skep.api.SkepException;
+import org.skep.api.file.TextLines;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,7 +77,9 @@ final class HttpsConnector implements Connector, HttpConnectionFactory {
             byte[] pem = remote.rootCertificates()
                     .get()
                     .reveal()
-                    .replace("\uFEFF", "")
+                    .lines()
+                    .map(TextLines::stripByteOrderMark)
+                    .collect(Collectors.joining("\n"))
                     .getBytes(StandardCharsets.UTF_8);
             KeyStore roots = KeyStore.getInstance(KeyStore.getDefaultType());
             roots.load(null, null);

@@ -2,6 +2,7 @@ package org.skep.git.remote;
 
 import java.util.List;
 import java.util.Optional;
+import org.skep.api.file.TextLines;
 import org.skep.api.swarm.SecretValue;
 
 /**
@@ -25,7 +26,8 @@ public record Remote(
 
     /** Returns the credentials without the byte order mark and the line end that an editor may have added. */
     Optional<String> credentialText() {
-        return credentials.map(secret -> secret.reveal().replace("\uFEFF", "").strip());
+        return credentials.map(
+                secret -> TextLines.stripByteOrderMark(secret.reveal()).strip());
     }
 
     /** Only a hint for a refused login, because a password can have any of these forms. */

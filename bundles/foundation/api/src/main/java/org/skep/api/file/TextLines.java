@@ -1,18 +1,17 @@
 package org.skep.api.file;
 
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.io.Reader;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
 /**
  * Reads the lines of a text file. Accepts UTF-8, or UTF-16 with a byte-order mark, and LF, CRLF or CR line endings. A
@@ -22,25 +21,18 @@ public final class TextLines {
 
     private static final char BOM = '\uFEFF';
 
-    /**
-     * A file without these characters can simply be split at line feeds. U+FFFD, the replacement character, marks
-     * invalid UTF-8.
-     */
-    private static final String SPECIAL_CHARACTERS = "\0\r\uFEFF\uFFFD";
-
-    private final InputStream in;
-    private final int maxLineBytes;
+    private final Reader reader;
+    private final char[] chunk = new char[1024];
+    private final int maxLineLength;
     private final Queue<String> pendingLines = new ArrayDeque<>();
-    private Charset charset = StandardCharsets.UTF_8;
     private int lineNumber;
 
-    /**
-     * @param in the input, which is never read beyond the end of the current line
-     * @param maxLineBytes the maximum length of a line
-     */
-    public TextLines(InputStream in, int maxLineBytes) {
-        this.in = in;
-        this.maxLineBytes = maxLineBytes;
+    /** @param in the input, which is never read beyond the end of the current line */
+    public TextLines(InputStream in, int maxLineLength) {
+        // Despite its name, this reader only decodes Unicode. Unlike the readers of Commons IO, it reports invalid
+        // bytes.
+        this.reader = new YamlUnicodeReader(new LineBoundedInput(in));
+        this.maxLineLength = maxLineLength;
     }
 
     /**
@@ -49,10 +41,6 @@ public final class TextLines {
      * @throws TextException at the first line that is not valid text
      */
     public static List<String> of(byte[] content) throws TextException {
-        String whole = new String(content, StandardCharsets.UTF_8);
-        if (isPlain(whole)) {
-            return whole.lines().toList();
-        }
         TextLines reader = new TextLines(new ByteArrayInputStream(content), Integer.MAX_VALUE);
         List<String> lines = new ArrayList<>();
         try {
@@ -67,19 +55,13 @@ public final class TextLines {
         }
     }
 
-    /**
-     * Like {@link #of}, but returns UTF-8 text in which every line ends with a line feed. Content that already has this
-     * form is returned unchanged.
-     */
-    public static byte[] joined(byte[] content) throws TextException {
-        String whole = new String(content, StandardCharsets.UTF_8);
-        return isPlain(whole) && whole.endsWith("\n")
-                ? content
-                : (String.join("\n", of(content)) + "\n").getBytes(StandardCharsets.UTF_8);
-    }
-
-    private static boolean isPlain(String whole) {
-        return SPECIAL_CHARACTERS.chars().noneMatch(special -> whole.indexOf(special) >= 0);
+    /** Removes the byte-order marks at the start of text that is already decoded, such as a secret. */
+    public static String stripByteOrderMark(String text) {
+        int start = 0;
+        while (start < text.length() && text.charAt(start) == BOM) {
+            start++;
+        }
+        return text.substring(start);
     }
 
     /**
@@ -117,93 +99,92 @@ public final class TextLines {
         if (!pendingLines.isEmpty()) {
             return pendingLines.remove();
         }
-        int codeUnit = lineNumber == 1 ? readFirstCodeUnit() : readCodeUnit();
-        if (codeUnit < 0) {
+        StringBuilder line = new StringBuilder();
+        boolean terminated = false;
+        int count;
+        while (!terminated && (count = read()) >= 0) {
+            terminated = chunk[count - 1] == '\n';
+            line.append(chunk, 0, terminated ? count - 1 : count);
+            if (line.length() > maxLineLength) {
+                throw invalid("the line is too long: at most " + maxLineLength + " characters are accepted");
+            }
+        }
+        if (!terminated && line.isEmpty()) {
             return null;
         }
-        ByteArrayOutputStream line = new ByteArrayOutputStream();
-        while (codeUnit >= 0 && codeUnit != '\n') {
-            if (line.size() >= maxLineBytes) {
-                throw invalid("the line is too long: at most " + maxLineBytes + " characters are accepted");
-            }
-            // UTF-16 is buffered as big-endian, whatever the byte order of the input.
-            if (charset != StandardCharsets.UTF_8) {
-                line.write(codeUnit >> 8);
-            }
-            line.write(codeUnit);
-            codeUnit = readCodeUnit();
+        // A file that was converted to CRLF twice has several carriage returns per line.
+        while (!line.isEmpty() && line.charAt(line.length() - 1) == '\r') {
+            line.setLength(line.length() - 1);
         }
-        String text = stripCarriageReturns(decode(line.toByteArray()));
-        if (lineNumber == 1 && codeUnit < 0) {
+        if (lineNumber == 1 && !terminated) {
             // The input has no line feed. Split at carriage returns, which end lines in classic Mac OS.
-            for (String part : text.split("\r", -1)) {
-                pendingLines.add(stripBom(part));
+            for (String part : line.toString().split("\r", -1)) {
+                pendingLines.add(stripByteOrderMark(part));
             }
             return pendingLines.remove();
         }
-        return stripBom(text);
+        return stripByteOrderMark(line.toString());
     }
 
-    /**
-     * Reads the first code unit, and switches to UTF-16 if the input starts with a UTF-16 byte-order mark. UTF-8 text
-     * never starts with those bytes.
-     */
-    private int readFirstCodeUnit() throws IOException {
-        int first = in.read();
-        if (first != 0xfe && first != 0xff) {
-            return first;
-        }
-        // The byte-order mark is FE FF or FF FE.
-        if (in.read() != (first ^ 1)) {
-            throw notText();
-        }
-        charset = first == 0xfe ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE;
-        return readCodeUnit();
-    }
-
-    private int readCodeUnit() throws IOException {
-        int first = in.read();
-        if (first < 0 || charset == StandardCharsets.UTF_8) {
-            return first;
-        }
-        int second = in.read();
-        if (second < 0) {
-            throw notText();
-        }
-        return charset == StandardCharsets.UTF_16BE ? first << 8 | second : second << 8 | first;
-    }
-
-    private String decode(byte[] line) throws TextException {
-        Charset bufferCharset = charset == StandardCharsets.UTF_8 ? charset : StandardCharsets.UTF_16BE;
+    private int read() throws IOException {
         try {
-            return bufferCharset.newDecoder().decode(ByteBuffer.wrap(line)).toString();
+            return reader.read(chunk);
         } catch (CharacterCodingException e) {
-            throw notText();
+            throw invalid("it is not UTF-8 text");
         }
-    }
-
-    /** Removes all trailing carriage returns. A file that was converted to CRLF twice has several per line. */
-    private static String stripCarriageReturns(String line) {
-        int end = line.length();
-        while (end > 0 && line.charAt(end - 1) == '\r') {
-            end--;
-        }
-        return line.substring(0, end);
-    }
-
-    private static String stripBom(String line) {
-        int start = 0;
-        while (start < line.length() && line.charAt(start) == BOM) {
-            start++;
-        }
-        return line.substring(start);
-    }
-
-    private TextException notText() {
-        return invalid("it is not UTF-8 text");
     }
 
     private TextException invalid(String message) {
         return new TextException(lineNumber, message);
+    }
+
+    /**
+     * Keeps the reader from reading beyond the end of a line, because the rest of the input may be for another consumer.
+     * Returns each line feed alone, and also the next byte, which may be the second half of a line feed in UTF-16.
+     */
+    private static final class LineBoundedInput extends InputStream {
+
+        private final PushbackInputStream in;
+        private boolean started;
+        private boolean afterLineFeed;
+
+        /** A terminal reports the end of its input only once. */
+        private boolean ended;
+
+        LineBoundedInput(InputStream in) {
+            this.in = new PushbackInputStream(in);
+        }
+
+        @Override
+        public int read() throws IOException {
+            int next = ended ? -1 : in.read();
+            ended = next < 0;
+            return next;
+        }
+
+        @Override
+        public int read(byte[] buffer, int offset, int length) throws IOException {
+            int count = 0;
+            while (count < length) {
+                int next = read();
+                // The reader's first read also examines the bytes after the count, where zeros would select UTF-32.
+                buffer[offset + count] = (byte) next;
+                if (next < 0) {
+                    break;
+                }
+                // The reader always reads again after its first read.
+                if (next == '\n' && (count > 0 || !started)) {
+                    in.unread(next);
+                    break;
+                }
+                count++;
+                if (next == '\n' || afterLineFeed) {
+                    afterLineFeed = next == '\n';
+                    break;
+                }
+            }
+            started = true;
+            return count == 0 && ended ? -1 : count;
+        }
     }
 }

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,9 +31,6 @@ class TextLinesTest {
             })
     void readsAllEncodingsAndLineEndings(String text) throws Exception {
         assertThat(TextLines.of(text.getBytes(StandardCharsets.UTF_8))).containsExactly("größe", "b");
-        assertThat(TextLines.joined(text.getBytes(StandardCharsets.UTF_8)))
-                .asString()
-                .isEqualTo("größe\nb\n");
         for (String charset : new String[] {"UTF-16LE", "UTF-16BE"}) {
             String marked = text.startsWith("\uFEFF") ? text : "\uFEFF" + text;
             assertThat(TextLines.of(marked.getBytes(Charset.forName(charset)))).containsExactly("größe", "b");
@@ -64,21 +63,37 @@ class TextLinesTest {
                         TextException.class, e -> assertThat(e.line()).isEqualTo(line));
     }
 
-    @Test
-    void doesNotReadPastEndOfLine() throws Exception {
-        InputStream in = new ByteArrayInputStream("key\r\nrest".getBytes(StandardCharsets.UTF_8));
+    @ParameterizedTest
+    @ValueSource(strings = {"", "y", "no", "yes", "key\r", "größe"})
+    void doesNotReadPastEndOfLine(String line) throws Exception {
+        for (String charset : new String[] {"UTF-8", "UTF-16", "x-UTF-16LE-BOM"}) {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            bytes.write((line + "\n").getBytes(Charset.forName(charset)));
+            bytes.write("rest".getBytes(StandardCharsets.UTF_8));
+            InputStream in = new ByteArrayInputStream(bytes.toByteArray());
 
-        assertThat(new TextLines(in, 5).next()).isEqualTo("key");
+            assertThat(new TextLines(in, 5).next()).as(charset).isEqualTo(line.strip());
+            assertThat(in.readAllBytes()).as(charset).asString().isEqualTo("rest");
+        }
+    }
 
-        assertThat(in.readAllBytes()).asString().isEqualTo("rest");
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16", "x-UTF-16LE-BOM"})
+    void splitsOnlyAtWholeLineFeeds(String charset) throws Exception {
+        // In UTF-16, the first two letters have a byte with the value of a line feed.
+        List<String> lines = List.of("", "", "\u010a\u0a05", "", "a", "🔑ö".repeat(5_000), "", "b");
+
+        assertThat(TextLines.of(String.join("\n", lines).getBytes(Charset.forName(charset))))
+                .isEqualTo(lines);
+        assertThat(TextLines.of(new byte[0])).isEmpty();
     }
 
     @Test
     void rejectsLongLineWithoutReadingItAll() throws Exception {
-        InputStream in = new ByteArrayInputStream(new byte[100]);
+        InputStream in = new ByteArrayInputStream(new byte[100_000]);
 
         assertThatThrownBy(() -> new TextLines(in, 10).next())
                 .hasMessage("the line is too long: at most 10 characters are accepted");
-        assertThat(in.readAllBytes()).hasSize(89);
+        assertThat(in.readAllBytes()).hasSizeGreaterThan(90_000);
     }
 }

@@ -1,6 +1,5 @@
 package org.skep.compose.tree;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -93,7 +92,7 @@ public final class YamlReader {
         }
         ParserMemory.reserve((long) BYTES_PER_FILE_BYTE * content.length);
         try {
-            return parse(origin, new String(TextLines.joined(content), StandardCharsets.UTF_8), problems);
+            return parse(origin, String.join("\n", TextLines.of(content)) + "\n", problems);
         } catch (TextException e) {
             problems.error(new SourcePosition(origin, e.line(), 1), e.getMessage());
             return List.of();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
+import org.skep.api.file.TextLines;
 import org.skep.protocol.worker.WorkerTask;
 
 /**
@@ -81,7 +82,7 @@ public final class SecretVariables {
         if (!content.isValidUtf8() || text.indexOf('\0') >= 0) {
             throw invalid(reference, "is not UTF-8 text");
         }
-        return ByteString.copyFromUtf8(text.replaceAll("\\A\\x{FEFF}|\\r?\\n\\z", ""));
+        return ByteString.copyFromUtf8(TextLines.stripByteOrderMark(text).replaceFirst("\\r?\\n\\z", ""));
     }
 
     private static SkepException invalid(SecretOrConfigReference reference, String reason) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.skep.api.SkepException;
+import org.skep.api.file.TextLines;
 
 /**
  * The rules of a {@code .dockerignore} file. The last rule that matches a path or a parent of that path decides. The
@@ -19,7 +20,7 @@ final class DockerIgnoreRules {
     private final List<Rule> rules = new ArrayList<>();
 
     DockerIgnoreRules(String text) {
-        text.replaceFirst("^\ufeff", "")
+        TextLines.stripByteOrderMark(text)
                 .lines()
                 .filter(line -> !line.startsWith("#") && !line.isBlank())
                 .forEach(line -> add(line.strip()));

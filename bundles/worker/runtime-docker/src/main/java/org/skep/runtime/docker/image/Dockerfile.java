@@ -17,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.skep.api.file.TextLines;
 
 /** The stages of a Dockerfile up to the target. The builder validates the file; this class only finds its inputs. */
 final class Dockerfile {
@@ -139,7 +140,7 @@ final class Dockerfile {
 
     /** Returns the leading comments, which hold the parser directives. */
     private static String header(String text) {
-        return text.replace("\ufeff", "")
+        return TextLines.stripByteOrderMark(text)
                 .lines()
                 .map(String::strip)
                 .takeWhile(line -> line.startsWith("#") || line.startsWith("//"))
@@ -153,7 +154,8 @@ final class Dockerfile {
 
     private static List<Instruction> instructions(String text) {
         String escape = BACKTICK_ESCAPE.matcher(header(text)).find() ? "`" : "\\";
-        ListIterator<String> lines = text.replace("\ufeff", "").lines().toList().listIterator();
+        ListIterator<String> lines =
+                TextLines.stripByteOrderMark(text).lines().toList().listIterator();
         List<Instruction> instructions = new ArrayList<>();
         StringBuilder joined = new StringBuilder();
         int firstLine = 0;
