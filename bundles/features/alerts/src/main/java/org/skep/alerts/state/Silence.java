@@ -5,6 +5,7 @@ import java.util.List;
 import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.SwarmView;
+import org.skep.api.text.Wildcards;
 
 /**
  * A period in which matching alerts are not sent.
@@ -23,21 +24,6 @@ public record Silence(String pattern, Instant until, String user, String comment
     }
 
     public boolean matches(String alertName) {
-        String[] parts = pattern.split("\\*", -1);
-        if (parts.length == 1) {
-            return alertName.equals(pattern);
-        }
-        if (!alertName.startsWith(parts[0])) {
-            return false;
-        }
-        int position = parts[0].length();
-        for (int i = 1; i < parts.length - 1; i++) {
-            int found = alertName.indexOf(parts[i], position);
-            if (found < 0) {
-                return false;
-            }
-            position = found + parts[i].length();
-        }
-        return alertName.substring(position).endsWith(parts[parts.length - 1]);
+        return Wildcards.matches(pattern, alertName);
     }
 }

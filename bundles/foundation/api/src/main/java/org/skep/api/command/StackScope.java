@@ -3,6 +3,7 @@ package org.skep.api.command;
 import java.util.List;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.text.Wildcards;
 
 /**
  * The stacks that a user may see and change.
@@ -24,7 +25,8 @@ public record StackScope(List<String> patterns) {
 
     /** @param stack empty for an object outside any stack, which no limited scope includes */
     public boolean includes(String stack) {
-        return !isLimited() || (!stack.isEmpty() && patterns.stream().anyMatch(pattern -> matches(pattern, stack)));
+        return !isLimited()
+                || (!stack.isEmpty() && patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, stack)));
     }
 
     /** @throws SkepException {@code FORBIDDEN} unless the scope includes the stack */
@@ -44,22 +46,6 @@ public record StackScope(List<String> patterns) {
                 ErrorCodes.FORBIDDEN,
                 "cannot " + action + ": you are limited to the stacks " + this,
                 "an admin can change the limit with \"user update\"");
-    }
-
-    private static boolean matches(String pattern, String name) {
-        String[] parts = pattern.split("\\*", -1);
-        if (parts.length == 1 || !name.startsWith(parts[0])) {
-            return pattern.equals(name);
-        }
-        int position = parts[0].length();
-        for (int i = 1; i < parts.length - 1; i++) {
-            int found = name.indexOf(parts[i], position);
-            if (found < 0) {
-                return false;
-            }
-            position = found + parts[i].length();
-        }
-        return name.substring(position).endsWith(parts[parts.length - 1]);
     }
 
     @Override

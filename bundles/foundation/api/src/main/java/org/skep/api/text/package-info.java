@@ -1,5 +1,5 @@
 /** Utilities for user-supplied text: bounded regular expressions and secret masking. */
-@Version("0.6.0")
+@Version("0.7.0")
 @Export
 package org.skep.api.text;
 

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.util.Backoff;
 import org.skep.pki.x509.CertificateRequest;
 import org.skep.pki.x509.KeyAlgorithms;
 import org.skep.pki.x509.Pem;
@@ -22,7 +23,7 @@ import org.skep.protocol.NodeCertificateStatusResponse;
 final class CertificateRequester {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(1);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), TIMEOUT);
 
     private final KeyPair keys = KeyAlgorithms.generate();
     private final ByteString csr = ByteString.copyFrom(CertificateRequest.of(keys));
@@ -44,7 +45,7 @@ final class CertificateRequester {
             throws InterruptedException {
         String nodeId = client.issue(base.toBuilder().setCsr(csr).build()).getNodeId();
         Instant deadline = clock.instant().plus(TIMEOUT);
-        Duration backoff = INITIAL_BACKOFF;
+        Duration backoff = BACKOFF.first();
         while (true) {
             NodeCertificateStatusResponse response = client.status(nodeId);
             IssuanceStatus.State state = response.getStatus().getState();
@@ -69,7 +70,7 @@ final class CertificateRequester {
                         null);
             }
             sleeper.sleep(backoff);
-            backoff = backoff.multipliedBy(2);
+            backoff = BACKOFF.next(backoff);
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.Swarm;
+import org.skep.api.util.Backoff;
 import org.skep.store.Change;
 import org.skep.store.View;
 import org.skep.store.loop.Loop.Timer;
@@ -21,14 +22,14 @@ final class ImageReplicator implements Reconciler {
 
     private static final Logger LOG = LoggerFactory.getLogger(ImageReplicator.class);
     static final String RESOURCE_PREFIX = "org.skep.images/";
-    private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(15);
     private static final Duration CLEANUP_INTERVAL = Duration.ofMinutes(5);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(15), CLEANUP_INTERVAL);
 
     private final ManagerImageStore store;
     private final UploadSessions uploads;
     private Timers timers;
     private Timer retry = () -> {};
-    private Duration retryDelay = FIRST_RETRY_DELAY;
+    private Duration retryDelay = BACKOFF.first();
     private boolean warned;
     private boolean cleanupScheduled;
 
@@ -93,7 +94,7 @@ final class ImageReplicator implements Reconciler {
                 retry = timers.after(retryDelay, this::retryWithLongerDelay);
             }
         } else {
-            retryDelay = FIRST_RETRY_DELAY;
+            retryDelay = BACKOFF.first();
         }
         warned = !failures.isEmpty();
         // Each manifest has a blob, so a catalog with images causes either local blobs or failures.
@@ -103,7 +104,7 @@ final class ImageReplicator implements Reconciler {
     }
 
     private void retryWithLongerDelay() throws InterruptedException {
-        retryDelay = retryDelay.multipliedBy(2);
+        retryDelay = BACKOFF.next(retryDelay);
         reconcile();
     }
 
