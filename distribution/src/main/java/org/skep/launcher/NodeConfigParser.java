@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.node.MavenRepository;
 import org.skep.api.node.NodeConfig;
-import org.skep.api.node.NodeConfig.ApiDoors;
+import org.skep.api.node.NodeConfig.ApiEndpoints;
 import org.skep.api.node.NodeConfig.Backups;
 import org.skep.api.node.NodeConfig.LogLevel;
 import org.skep.api.node.NodeConfig.RuntimeChoice;
@@ -79,7 +79,7 @@ final class NodeConfigParser {
                 parser.resources.all(),
                 parser.get(SettingKey.UI_ADDR, NodeConfigParser::loopback)
                         .orElseGet(() -> loopback(DaemonSetting.flag(SettingKey.UI_ADDR, DEFAULT_UI_ADDR))),
-                new ApiDoors(
+                new ApiEndpoints(
                         parser.apiSockets, parser.apiAddresses, parser.get(SettingKey.API_GROUP, DaemonSetting::value)),
                 parser.backups(),
                 parser.get(SettingKey.PUBLISH_ADDR, NodeConfigParser::loopbackIp));
@@ -115,9 +115,9 @@ final class NodeConfigParser {
      * itself.
      */
     private static void checkEngine(DaemonSetting dockerHost, NodeConfig config) {
-        // apiDoors() holds the Docker API endpoints from the api-addr setting.
+        // apiEndpoints() holds the Docker API endpoints from the api-addr setting.
         boolean isOwnSocket = Stream.concat(
-                        Stream.of(config.stateDir().resolve("docker.sock")), config.apiDoors().sockets().stream())
+                        Stream.of(config.stateDir().resolve("docker.sock")), config.apiEndpoints().sockets().stream())
                 .anyMatch(socket -> dockerHost.value().equals(UNIX_SCHEME + socket));
         if (isOwnSocket) {
             throw dockerHost.invalid("is Skep's own API, not a Docker Engine");

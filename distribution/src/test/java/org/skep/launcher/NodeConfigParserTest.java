@@ -96,13 +96,13 @@ class NodeConfigParserTest {
 
     @Test
     void accumulatesApiAddresses() {
-        NodeConfig.ApiDoors doors = of(
+        NodeConfig.ApiEndpoints endpoints = of(
                         "api-addr=unix:///run/a b/docker.sock", "api-addr=tcp://127.0.0.1:2376", "api-group=docker")
-                .apiDoors();
+                .apiEndpoints();
 
-        assertThat(doors.sockets()).containsExactly(Path.of("/run/a b/docker.sock"));
-        assertThat(doors.addresses()).containsExactly(new InetSocketAddress("127.0.0.1", 2376));
-        assertThat(doors.group()).contains("docker");
+        assertThat(endpoints.sockets()).containsExactly(Path.of("/run/a b/docker.sock"));
+        assertThat(endpoints.addresses()).containsExactly(new InetSocketAddress("127.0.0.1", 2376));
+        assertThat(endpoints.group()).contains("docker");
     }
 
     @Test

@@ -94,7 +94,7 @@ class DashboardHandlerTest {
                 NodeConfig.LogLevel.INFO,
                 List.of(),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                NodeConfig.ApiDoors.NONE,
+                NodeConfig.ApiEndpoints.NONE,
                 Optional.empty());
         listener = new DashboardListener(config, new BlockingHttpServer());
         Lines lines = this::run;

@@ -59,7 +59,7 @@ class ScheduledBackupsTest {
                 NodeConfig.LogLevel.INFO,
                 List.of(),
                 nowhere,
-                NodeConfig.ApiDoors.NONE,
+                NodeConfig.ApiEndpoints.NONE,
                 Optional.of(new NodeConfig.Backups(directory, elsewhere.resolve("key"), Duration.ofDays(1), 2)));
         ObjectChange swarm = ObjectChange.newBuilder()
                 .setCluster(Cluster.newBuilder().setId(swarmId))

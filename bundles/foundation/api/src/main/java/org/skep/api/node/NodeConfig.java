@@ -22,7 +22,7 @@ import org.skep.api.runtime.GenericResource;
  * @param labels the engine labels of this node
  * @param genericResources the configured generic resources, which override the engine's resources of the same kind
  * @param uiAddress the loopback address of the dashboard
- * @param apiDoors the Docker API endpoints, in addition to the socket in the state directory
+ * @param apiEndpoints the Docker API endpoints, in addition to the socket in the state directory
  * @param backups the settings for scheduled backups; empty if scheduled backups are disabled
  * @param publishAddress the only address on which this node serves published ports and routes, which is an IPv4
  *     loopback address; empty for all addresses
@@ -38,7 +38,7 @@ public record NodeConfig(
         LogLevel logLevel,
         List<GenericResource> genericResources,
         InetSocketAddress uiAddress,
-        ApiDoors apiDoors,
+        ApiEndpoints apiEndpoints,
         Optional<Backups> backups,
         Optional<String> publishAddress) {
 
@@ -61,7 +61,7 @@ public record NodeConfig(
             LogLevel logLevel,
             List<GenericResource> genericResources,
             InetSocketAddress uiAddress,
-            ApiDoors apiDoors,
+            ApiEndpoints apiEndpoints,
             Optional<Backups> backups) {
         this(
                 version,
@@ -74,7 +74,7 @@ public record NodeConfig(
                 logLevel,
                 genericResources,
                 uiAddress,
-                apiDoors,
+                apiEndpoints,
                 backups,
                 Optional.empty());
     }
@@ -100,7 +100,7 @@ public record NodeConfig(
                 logLevel,
                 List.of(),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), UI_PORT),
-                ApiDoors.NONE,
+                ApiEndpoints.NONE,
                 Optional.empty());
     }
 
@@ -112,11 +112,11 @@ public record NodeConfig(
      * @param group the owner of the sockets, as {@code GROUP} or {@code USER:GROUP}; empty for the daemon's user and
      *     group
      */
-    public record ApiDoors(List<Path> sockets, List<InetSocketAddress> addresses, Optional<String> group) {
+    public record ApiEndpoints(List<Path> sockets, List<InetSocketAddress> addresses, Optional<String> group) {
 
-        public static final ApiDoors NONE = new ApiDoors(List.of(), List.of(), Optional.empty());
+        public static final ApiEndpoints NONE = new ApiEndpoints(List.of(), List.of(), Optional.empty());
 
-        public ApiDoors {
+        public ApiEndpoints {
             sockets = List.copyOf(sockets);
             addresses = List.copyOf(addresses);
         }

@@ -1,5 +1,5 @@
 /** Services that describe the local node to bundles: its configuration, identity, roles and credentials. */
-@Version("0.6.0")
+@Version("0.7.0")
 @Export
 package org.skep.api.node;
 

@@ -42,7 +42,7 @@ class NodeDescriberTest {
                 NodeConfig.LogLevel.INFO,
                 List.of(resources),
                 InetSocketAddress.createUnresolved("127.0.0.1", 8023),
-                NodeConfig.ApiDoors.NONE,
+                NodeConfig.ApiEndpoints.NONE,
                 Optional.empty());
     }
 

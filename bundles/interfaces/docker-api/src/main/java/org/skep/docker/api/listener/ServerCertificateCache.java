@@ -52,7 +52,7 @@ final class ServerCertificateCache {
     private Set<String> collectNames() {
         Set<String> result = new LinkedHashSet<>(List.of(config.hostname(), "localhost"));
         // Add the host names from --api-addr.
-        config.apiDoors().addresses().stream()
+        config.apiEndpoints().addresses().stream()
                 .map(InetSocketAddress::getHostString)
                 .forEach(result::add);
         try {

@@ -40,7 +40,7 @@ public final class TlsListeners {
             @Reference HttpServer http) {
         ServerCertificateCache serverCertificate = new ServerCertificateCache(certificates, config);
         // The TCP addresses from --api-addr.
-        for (InetSocketAddress address : config.apiDoors().addresses()) {
+        for (InetSocketAddress address : config.apiEndpoints().addresses()) {
             String url = "tcp://" + address.getHostString() + ":" + address.getPort();
             try {
                 TlsListener listener = new TlsListener(address, serverCertificate, users, http, timer);

@@ -36,7 +36,7 @@ public final class UnixListeners {
     @Activate
     public UnixListeners(@Reference NodeConfig config, @Reference Daemon daemon, @Reference HttpServer http) {
         // The socket owner from --api-group.
-        Optional<String> ownerOption = config.apiDoors().group();
+        Optional<String> ownerOption = config.apiEndpoints().group();
         SocketOwner owner;
         try {
             owner = ownerOption.isPresent() ? SocketOwner.parse(ownerOption.get()) : SocketOwner.DAEMON;
@@ -51,7 +51,7 @@ public final class UnixListeners {
                         "Cannot serve the Docker API on {} yet: {} (set another address with --api-addr)",
                         defaultPath,
                         reason));
-        for (Path path : config.apiDoors().sockets()) {
+        for (Path path : config.apiEndpoints().sockets()) {
             try {
                 listeners.add(new UnixListener(path, owner, http));
             } catch (IOException e) {
