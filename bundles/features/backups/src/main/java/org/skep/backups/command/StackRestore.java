@@ -158,7 +158,10 @@ public final class StackRestore implements ShellCommand, Validatable {
                     "choose an earlier backup from \"backup ls\" with --backup");
         }
         Backup objects = new RestoredState(backup).forStack(stack, name, store.localView());
-        List<String> lines = describe(backup, objects, session);
+        List<StackChange> expected = control.backups().restoreStack(stack, objects, true, Requesters.of(session));
+        RestorePlan plan = plan(backup, objects.objects());
+        requireFeasible(plan);
+        List<String> lines = describe(backup, objects.objects(), expected, plan);
         lines.addAll(updates.describe(stack));
         if (dryRun) {
             return new Outcome.Text(lines);
@@ -206,16 +209,15 @@ public final class StackRestore implements ShellCommand, Validatable {
                 .services().stream().map(Service::getSpec).toList();
     }
 
-    private List<String> describe(BackupContent backup, Backup objects, Session session) throws InterruptedException {
-        List<String> lines = new ArrayList<>(List.of("This returns stack " + stack + " to " + backup + ":"));
-        StackChanges.diffLines(control.backups().restoreStack(stack, objects, true, Requesters.of(session)))
-                .forEach(line -> lines.add("  " + line));
-        View state = objects.objects();
-        RestorePlan plan = new RestorePlan(
+    private RestorePlan plan(BackupContent backup, View state) throws InterruptedException {
+        return new RestorePlan(
                 backup,
                 state,
                 new VolumePlacer(state, VolumePlacer.usableNodes(store.localView()))
                         .place(PendingVolume.all(state), requests -> queries.send(NodeDisk.QUERY, requests)));
+    }
+
+    private static void requireFeasible(RestorePlan plan) {
         plan.requireSpace("the node needs room for a second copy");
         // The tasks would stop, and wait for a restore that cannot start.
         plan.placements().stream()
@@ -228,6 +230,11 @@ public final class StackRestore implements ShellCommand, Validatable {
                                     + placement.group().volumes().get(0).name() + ": " + placement.obstacle(),
                             "nothing has changed");
                 });
+    }
+
+    private List<String> describe(BackupContent backup, View state, List<StackChange> changes, RestorePlan plan) {
+        List<String> lines = new ArrayList<>(List.of("This returns stack " + stack + " to " + backup + ":"));
+        StackChanges.diffLines(changes).forEach(line -> lines.add("  " + line));
         lines.addAll(plan.lines());
         List<Service> members = new StackMembers(stack, state).services();
         DataInventory inventory = new DataInventory(state);
