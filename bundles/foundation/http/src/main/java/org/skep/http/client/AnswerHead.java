@@ -1,12 +1,18 @@
 package org.skep.http.client;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayList;
-import java.util.List;
+import java.net.ProtocolException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.HttpResponse;
+import org.apache.hc.core5.http.MessageConstraintException;
+import org.apache.hc.core5.http.impl.io.DefaultHttpResponseParser;
+import org.skep.http.io.StrictInputBuffer;
 
 /**
  * The response head: the status and headers of an HTTP response.
@@ -18,55 +24,24 @@ public record AnswerHead(int status, Map<String, String> headers) {
     /** Switching Protocols: the server hijacks the connection. */
     public static final int SWITCHING = 101;
 
-    private static final int MAX_HEAD_SIZE = 64 * 1024;
     private static final int NO_CONTENT = 204;
     private static final int NOT_MODIFIED = 304;
 
     /** @throws IOException if the head is malformed or the connection ends before it is complete */
-    static AnswerHead read(InputStream in) throws IOException {
-        List<String> lines = new ArrayList<>();
-        int length = 0;
-        for (String text = readLine(in); !text.isEmpty() || lines.isEmpty(); text = readLine(in)) {
-            lines.add(text);
-            length += text.length();
-            if (length > MAX_HEAD_SIZE) {
-                throw new IOException("the response headers are too long");
-            }
-        }
-        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        for (String text : lines.subList(1, lines.size())) {
-            int colon = text.indexOf(':');
-            if (colon > 0) {
-                headers.merge(
-                        text.substring(0, colon),
-                        text.substring(colon + 1).strip(),
-                        (first, second) -> first + ", " + second);
-            }
-        }
-        return new AnswerHead(status(lines.get(0)), headers);
-    }
-
-    /** Reads a line and strips its terminator. */
-    static String readLine(InputStream in) throws IOException {
-        StringBuilder text = new StringBuilder();
-        for (int next = in.read(); next != '\n'; next = in.read()) {
-            if (next < 0) {
-                throw new IOException("it closed the connection");
-            }
-            text.append((char) next);
-            if (text.length() > MAX_HEAD_SIZE) {
-                throw new IOException("the response is not valid HTTP");
-            }
-        }
-        int end = text.length() - 1;
-        return end >= 0 && text.charAt(end) == '\r' ? text.substring(0, end) : text.toString();
-    }
-
-    private static int status(String statusLine) throws IOException {
-        String[] words = statusLine.split(" ", 3);
+    static AnswerHead read(StrictInputBuffer buffer, InputStream in) throws IOException {
         try {
-            return Integer.parseInt(words[1]);
-        } catch (ArrayIndexOutOfBoundsException | NumberFormatException e) {
+            buffer.startHead();
+            HttpResponse response = new DefaultHttpResponseParser().parse(buffer, in);
+            // The limit does not apply to the lines between chunks.
+            buffer.setLineCheck(line -> {});
+            Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+            for (Header header : response.getHeaders()) {
+                headers.merge(header.getName(), header.getValue(), (first, second) -> first + ", " + second);
+            }
+            return new AnswerHead(response.getCode(), headers);
+        } catch (EOFException e) {
+            throw new IOException("it closed the connection", e);
+        } catch (HttpException | ProtocolException | MessageConstraintException e) {
             throw new IOException("the response is not valid HTTP", e);
         }
     }

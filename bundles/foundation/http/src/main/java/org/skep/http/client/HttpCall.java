@@ -1,6 +1,5 @@
 package org.skep.http.client;
 
-import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,7 +7,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import org.apache.hc.core5.http.impl.io.ChunkedInputStream;
+import org.apache.hc.core5.http.impl.io.ContentLengthInputStream;
+import org.apache.hc.core5.http.impl.io.IdentityInputStream;
 import org.skep.http.Connection;
+import org.skep.http.io.BlockInputStream;
+import org.skep.http.io.StrictInputBuffer;
 
 /** A single HTTP request and its response, on a dedicated connection that is closed with the call. */
 public final class HttpCall implements Closeable {
@@ -21,6 +25,7 @@ public final class HttpCall implements Closeable {
     private static final byte[] LAST_CHUNK = "0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
     private final Connection connection;
+    private final StrictInputBuffer buffer = new StrictInputBuffer(BUFFER_SIZE);
     private final InputStream incoming;
     private final Runnable onClose;
     private boolean chunked;
@@ -29,7 +34,12 @@ public final class HttpCall implements Closeable {
     /** @param onClose runs when the call is closed */
     public HttpCall(Connection connection, Runnable onClose) {
         this.connection = connection;
-        this.incoming = new BufferedInputStream(new ConnectionInputStream(connection), BUFFER_SIZE);
+        this.incoming = new BlockInputStream() {
+            @Override
+            public int read(byte[] target, int offset, int length) throws IOException {
+                return connection.read(target, offset, length);
+            }
+        };
         this.onClose = onClose;
     }
 
@@ -86,7 +96,7 @@ public final class HttpCall implements Closeable {
 
     /** Waits for the response's status and headers. */
     public AnswerHead head() throws IOException {
-        return AnswerHead.read(incoming);
+        return AnswerHead.read(buffer, incoming);
     }
 
     /** Returns the response body, or the raw input of a hijacked connection. */
@@ -94,15 +104,26 @@ public final class HttpCall implements Closeable {
         if (isHeadRequest) {
             return InputStream.nullInputStream();
         }
+        InputStream content = decode(head);
+        // Closing a stream of HttpCore would wait for the end of the body, which may be endless.
+        return new BlockInputStream() {
+            @Override
+            public int read(byte[] target, int offset, int length) throws IOException {
+                return length == 0 ? 0 : content.read(target, offset, length);
+            }
+        };
+    }
+
+    private InputStream decode(AnswerHead head) throws IOException {
         if (head.status() != AnswerHead.SWITCHING) {
             if (head.chunked()) {
-                return ResponseBody.chunked(incoming);
+                return new ChunkedInputStream(buffer, incoming);
             }
             if (head.length() >= 0) {
-                return ResponseBody.ofLength(incoming, head.length());
+                return new ContentLengthInputStream(buffer, incoming, head.length());
             }
         }
-        return incoming;
+        return new IdentityInputStream(buffer, incoming);
     }
 
     /** Half-closes a hijacked connection. */
@@ -114,24 +135,5 @@ public final class HttpCall implements Closeable {
     public void close() throws IOException {
         onClose.run();
         connection.close();
-    }
-
-    private static final class ConnectionInputStream extends InputStream {
-        private final Connection connection;
-
-        ConnectionInputStream(Connection connection) {
-            this.connection = connection;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-        }
-
-        @Override
-        public int read(byte[] buffer, int offset, int length) throws IOException {
-            return connection.read(buffer, offset, length);
-        }
     }
 }

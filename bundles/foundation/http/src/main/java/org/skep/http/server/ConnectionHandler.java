@@ -143,8 +143,8 @@ final class ConnectionHandler {
     void reject(int status, String message) throws IOException {
         input.setDeadline(LINGER_TIMEOUT);
         byte[] body = ErrorResponses.body(message);
-        String head = "HTTP/1.1 " + status + " " + ReasonPhrases.of(status) + "\r\nContent-Type: application/json\r\n"
-                + "Content-Length: " + body.length + "\r\nConnection: close\r\n\r\n";
+        String head = ServerExchange.statusLine(status) + "Content-Type: application/json\r\n" + "Content-Length: "
+                + body.length + "\r\nConnection: close\r\n\r\n";
         byte[] headBytes = head.getBytes(StandardCharsets.US_ASCII);
         connection.write(headBytes, 0, headBytes.length);
         connection.write(body, 0, body.length);

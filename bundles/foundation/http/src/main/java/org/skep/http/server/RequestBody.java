@@ -3,30 +3,53 @@ package org.skep.http.server;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.regex.Matcher;
+import java.net.ProtocolException;
 import java.util.regex.Pattern;
+import org.apache.hc.core5.http.ConnectionClosedException;
+import org.apache.hc.core5.http.MalformedChunkCodingException;
+import org.apache.hc.core5.http.MessageConstraintException;
+import org.apache.hc.core5.http.TruncatedChunkException;
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.impl.io.ChunkedInputStream;
+import org.apache.hc.core5.http.impl.io.ContentLengthInputStream;
+import org.skep.http.io.BlockInputStream;
 
 /** Decodes a request body with a fixed length or chunked encoding. */
-final class RequestBody extends InputStream {
+final class RequestBody extends BlockInputStream {
 
     private static final int MAX_LINE_LENGTH = 4096;
     private static final int MAX_TRAILERS = 64;
 
-    /** Chunk extensions are ignored. */
-    private static final Pattern CHUNK_HEADER = Pattern.compile("([0-9A-Fa-f]{1,15})(?:;.*)?");
+    /** An empty line, a chunk's size with its extensions, or a trailer. HttpCore alone would accept a sign or a space. */
+    private static final Pattern FRAMING_LINE =
+            Pattern.compile("(?s)|[0-9A-Fa-f]{1,15}(;.*)?|" + RequestHead.HEADER_NAME + ":.*");
 
-    private final ConnectionInput input;
+    private static final Http1Config CONFIG =
+            Http1Config.custom().setMaxHeaderCount(MAX_TRAILERS + 1).build();
+
+    private final InputStream content;
     private final boolean chunked;
     private long remaining;
-    private boolean firstChunk = true;
     private volatile boolean ended;
 
     /** @param length the length from the {@link RequestHead} */
     RequestBody(ConnectionInput input, long length) {
-        this.input = input;
         chunked = length == RequestHead.CHUNKED;
         remaining = Math.max(0, length);
         ended = length == 0;
+        input.buffer().setLineCheck(RequestBody::checkFraming);
+        content = chunked
+                ? new ChunkedInputStream(input.buffer(), input.source(), CONFIG)
+                : new ContentLengthInputStream(input.buffer(), input.source(), length);
+    }
+
+    private static void checkFraming(String line) throws BadRequestException {
+        if (line.length() > MAX_LINE_LENGTH) {
+            throw new BadRequestException("a chunk header or trailer is longer than " + MAX_LINE_LENGTH + " bytes");
+        }
+        if (!FRAMING_LINE.matcher(line).matches()) {
+            throw new BadRequestException("a chunk does not begin with its length, or does not have that length");
+        }
     }
 
     boolean ended() {
@@ -43,68 +66,20 @@ final class RequestBody extends InputStream {
     }
 
     @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-    }
-
-    @Override
     public int read(byte[] target, int offset, int length) throws IOException {
-        if (chunked && !ended && remaining == 0) {
-            nextChunk();
-        }
         if (ended) {
             return -1;
         }
-        int count = input.read(target, offset, (int) Math.min(length, remaining));
-        if (count < 0) {
-            throw truncated();
-        }
-        remaining -= count;
-        ended = !chunked && remaining == 0;
-        return count;
-    }
-
-    private void nextChunk() throws IOException {
-        if (!firstChunk && !readLine().isEmpty()) {
-            throw new BadRequestException("a chunk is longer than its declared size");
-        }
-        firstChunk = false;
-        Matcher chunkHeader = CHUNK_HEADER.matcher(readLine());
-        if (!chunkHeader.matches()) {
-            throw new BadRequestException("a chunk does not begin with its length");
-        }
-        remaining = Long.parseLong(chunkHeader.group(1), 16);
-        if (remaining == 0) {
-            skipTrailers();
-            ended = true;
-        }
-    }
-
-    private void skipTrailers() throws IOException {
-        for (int i = 0; !readLine().isEmpty(); i++) {
-            if (i == MAX_TRAILERS) {
-                throw new BadRequestException("there are more than " + MAX_TRAILERS + " headers after the body");
-            }
-        }
-    }
-
-    /** Reads a line of the chunked framing. */
-    private String readLine() throws IOException {
         try {
-            return input.readLine(MAX_LINE_LENGTH);
-        } catch (EOFException e) {
-            throw truncated();
-        } catch (BadRequestException e) {
-            // Replace status 431, because that status and its message refer to the request headers.
-            throw e.status() == 431
-                    ? new BadRequestException("a chunk header or trailer is longer than " + MAX_LINE_LENGTH + " bytes")
-                    : e;
+            int count = length == 0 ? 0 : content.read(target, offset, length);
+            remaining -= chunked ? 0 : count;
+            ended = chunked ? count < 0 : remaining == 0;
+            return count;
+        } catch (EOFException | ConnectionClosedException | TruncatedChunkException e) {
+            throw new BadRequestException("the connection ended before the end of the request body");
+        } catch (ProtocolException | MalformedChunkCodingException | MessageConstraintException e) {
+            throw new BadRequestException("the chunks of the request body are invalid: " + e.getMessage());
         }
-    }
-
-    private static BadRequestException truncated() {
-        return new BadRequestException("the connection ended before the end of the request body");
     }
 
     /**

@@ -1,6 +1,8 @@
 package org.skep.http.server;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.ProtocolException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +11,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.MessageConstraintException;
+import org.apache.hc.core5.http.impl.io.AbstractMessageParser;
+import org.apache.hc.core5.http.message.LazyLineParser;
+import org.apache.hc.core5.util.CharArrayBuffer;
+import org.skep.http.io.StrictInputBuffer;
 
 /**
  * The request line and headers. Ambiguous requests are rejected, because the engine could interpret a forwarded request
@@ -20,15 +29,12 @@ import java.util.stream.Stream;
 record RequestHead(
         String method, RequestTarget target, boolean http11, List<Entry<String, String>> headers, long length) {
 
-    /** The maximum size of the request line and headers, in bytes. */
-    static final int MAX_SIZE = 64 * 1024;
-
     static final long CHUNKED = -1;
 
     private static final int MAX_HEADERS = 256;
     private static final int MAX_QUOTED_LENGTH = 64;
     private static final Pattern REQUEST_LINE = Pattern.compile("([A-Z]{1,20}) (\\S+) HTTP/1\\.([01])");
-    private static final String TOKEN_SYMBOLS = "!#$%&'*+.^_`|~-";
+    static final Pattern HEADER_NAME = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
     private static final Pattern LENGTH = Pattern.compile("[0-9]{1,18}");
 
     RequestHead {
@@ -36,56 +42,46 @@ record RequestHead(
     }
 
     static RequestHead read(ConnectionInput input) throws IOException {
-        String requestLine = input.readLine(MAX_SIZE);
+        try {
+            return parse(input.buffer(), input.source());
+        } catch (MessageConstraintException e) {
+            throw new BadRequestException(
+                    431,
+                    "the request headers exceed the limit of " + MAX_HEADERS + " headers or "
+                            + StrictInputBuffer.MAX_HEAD_SIZE / 1024 + " KiB");
+        } catch (ProtocolException e) {
+            throw new BadRequestException(e.getMessage());
+        } catch (HttpException e) {
+            // The exception quotes the line, which may hold credentials.
+            throw new BadRequestException("a header is not of the form NAME: VALUE");
+        }
+    }
+
+    private static RequestHead parse(StrictInputBuffer buffer, InputStream in) throws IOException, HttpException {
+        buffer.startHead();
+        // HttpCore's request parser would accept any method and version, and would normalize the target.
+        CharArrayBuffer firstLine = new CharArrayBuffer(128);
+        buffer.readLine(firstLine, in);
+        String requestLine = firstLine.toString();
         Matcher matcher = REQUEST_LINE.matcher(requestLine);
         if (!matcher.matches()) {
             throw new BadRequestException("'" + abbreviate(requestLine) + "' is not of the form METHOD /PATH HTTP/1.1");
         }
         boolean http11 = matcher.group(3).equals("1");
-        List<Entry<String, String>> headers = headers(input, MAX_SIZE - requestLine.length());
+        List<Entry<String, String>> headers = new ArrayList<>();
+        for (Header header :
+                AbstractMessageParser.parseHeaders(buffer, in, MAX_HEADERS + 1, -1, LazyLineParser.INSTANCE)) {
+            if (!HEADER_NAME.matcher(header.getName()).matches()) {
+                throw new BadRequestException("'" + abbreviate(header.getName()) + "' is not a valid header name");
+            }
+            headers.add(Map.entry(header.getName(), header.getValue()));
+        }
         int hostHeaderCount = values(headers, "Host").size();
         if (hostHeaderCount > 1 || http11 && hostHeaderCount == 0) {
             throw new BadRequestException("the request must have exactly one Host header");
         }
         return new RequestHead(
                 matcher.group(1), RequestTarget.parse(matcher.group(2)), http11, headers, length(headers, http11));
-    }
-
-    private static List<Entry<String, String>> headers(ConnectionInput input, int maxBytes) throws IOException {
-        List<Entry<String, String>> headers = new ArrayList<>();
-        int remaining = maxBytes;
-        for (String line = input.readLine(remaining); !line.isEmpty(); line = input.readLine(remaining)) {
-            remaining -= line.length();
-            if (headers.size() == MAX_HEADERS) {
-                throw new BadRequestException(431, "there are more than " + MAX_HEADERS + " headers");
-            }
-            headers.add(parseHeader(line));
-        }
-        return headers;
-    }
-
-    /**
-     * Parses a header line. A folded (continuation) line is rejected, because its name would start with white space.
-     */
-    private static Entry<String, String> parseHeader(String line) throws BadRequestException {
-        int colon = line.indexOf(':');
-        String name = colon < 0 ? line : line.substring(0, colon);
-        if (colon < 0 || !isToken(name)) {
-            throw new BadRequestException(
-                    "'" + abbreviate(name) + "' is not a valid header name: expected NAME: VALUE");
-        }
-        return Map.entry(name, line.substring(colon + 1).strip());
-    }
-
-    private static boolean isToken(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            boolean alphanumeric = c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9';
-            if (!alphanumeric && TOKEN_SYMBOLS.indexOf(c) < 0) {
-                return false;
-            }
-        }
-        return !text.isEmpty();
     }
 
     private static long length(List<Entry<String, String>> headers, boolean http11) throws BadRequestException {

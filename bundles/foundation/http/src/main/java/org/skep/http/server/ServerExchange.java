@@ -5,16 +5,26 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Map.Entry;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.hc.core5.http.impl.EnglishReasonPhraseCatalog;
+import org.apache.hc.core5.http.impl.io.ChunkedOutputStream;
+import org.apache.hc.core5.http.impl.io.IdentityOutputStream;
+import org.apache.hc.core5.http.impl.io.SessionOutputBufferImpl;
+import org.apache.hc.core5.http.io.SessionOutputBuffer;
 import org.skep.http.AnswerListener;
 import org.skep.http.Caller;
 import org.skep.http.Connection;
 import org.skep.http.Exchange;
+import org.skep.http.io.BlockInputStream;
 
 /** The server's implementation of a request and its response. */
 final class ServerExchange implements Exchange {
@@ -27,6 +37,13 @@ final class ServerExchange implements Exchange {
 
     /** The longest pause allowed in a request body. */
     private static final Duration BODY_IDLE_TIMEOUT = Duration.ofMinutes(5);
+
+    private static final int CHUNK_SIZE = 16 * 1024;
+
+    /** HttpCore's date generator would use the host's language. */
+    private static final DateTimeFormatter DATE_FORMAT = DateTimeFormatter.ofPattern(
+                    "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
+            .withZone(ZoneOffset.UTC);
 
     private static final byte[] CONTINUE = "HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
@@ -52,7 +69,7 @@ final class ServerExchange implements Exchange {
     /** Whether a write to the connection has failed. */
     private volatile boolean broken;
 
-    private Optional<ChunkedOutputStream> streamedBody = Optional.empty();
+    private Optional<OutputStream> streamedBody = Optional.empty();
 
     ServerExchange(
             RequestHead head,
@@ -107,13 +124,7 @@ final class ServerExchange implements Exchange {
 
     @Override
     public InputStream body() {
-        return new InputStream() {
-            @Override
-            public int read() throws IOException {
-                byte[] one = new byte[1];
-                return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-            }
-
+        return new BlockInputStream() {
             @Override
             public int read(byte[] target, int offset, int length) throws IOException {
                 sendContinue();
@@ -172,7 +183,22 @@ final class ServerExchange implements Exchange {
         if (method().equals("HEAD")) {
             return OutputStream.nullOutputStream();
         }
-        ChunkedOutputStream stream = new ChunkedOutputStream(this::write, head.http11());
+        OutputStream sink = new OutputStream() {
+            @Override
+            public void write(int b) throws IOException {
+                write(new byte[] {(byte) b}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] data, int offset, int length) throws IOException {
+                ServerExchange.this.write(data, offset, length);
+            }
+        };
+        // The buffer holds a whole chunk with its framing.
+        SessionOutputBuffer buffer = new SessionOutputBufferImpl(2 * CHUNK_SIZE);
+        OutputStream stream = head.http11()
+                ? new ChunkedOutputStream(buffer, sink, CHUNK_SIZE)
+                : new IdentityOutputStream(buffer, sink);
         streamedBody = Optional.of(stream);
         return stream;
     }
@@ -181,7 +207,7 @@ final class ServerExchange implements Exchange {
         // A client that still waits for 100 Continue may or may not send the body, so the connection cannot be reused.
         keepAlive &= !continuePending && body.remaining() <= MAX_DISCARDED_BODY;
         StringBuilder text = beginResponseHead(status, headers);
-        append(text, "Date", DateHeader.now());
+        append(text, "Date", DATE_FORMAT.format(Instant.now()));
         if (!keepAlive) {
             text.append("Connection: close\r\n");
         }
@@ -204,12 +230,13 @@ final class ServerExchange implements Exchange {
         });
         started = true;
         responseListener.answered(this, status, Duration.ofNanos(System.nanoTime() - startNanos));
-        return new StringBuilder(256)
-                .append("HTTP/1.1 ")
-                .append(status)
-                .append(' ')
-                .append(ReasonPhrases.of(status))
-                .append("\r\n");
+        return new StringBuilder(256).append(statusLine(status));
+    }
+
+    static String statusLine(int status) {
+        // Older Docker clients check for this phrase instead of the standard "Switching Protocols".
+        String reason = status == 101 ? "UPGRADED" : EnglishReasonPhraseCatalog.INSTANCE.getReason(status, Locale.US);
+        return "HTTP/1.1 " + status + " " + Objects.requireNonNullElse(reason, "") + "\r\n";
     }
 
     private static boolean hasControlCharacter(String text) {
@@ -267,8 +294,12 @@ final class ServerExchange implements Exchange {
     }
 
     private void write(byte[] data) throws IOException {
+        write(data, 0, data.length);
+    }
+
+    private void write(byte[] data, int offset, int length) throws IOException {
         try {
-            connection.write(data, 0, data.length);
+            connection.write(data, offset, length);
         } catch (IOException e) {
             broken = true;
             throw e;

@@ -103,6 +103,10 @@ class RequestParsingTest {
                         "a chunk with a blank: " + chunked + "5 |hello|0||",
                         "a chunk of more than a number holds: " + chunked + "10000000000000005|hello|0||",
                         "a chunk that is longer than it says: " + chunked + "4|hello|0||",
+                        "a trailer with an invalid name: " + chunked + "0|a b: c||",
+                        "a trailer instead of a length: " + chunked + "a:5|hello|0||",
+                        "too many trailers: " + chunked + "0|" + "A:b|".repeat(65) + "|",
+                        "a header name with a space: " + post + "X Y: a||",
                         "a chunk with a line feed alone: " + chunked + "5\nhello|0||",
                         "a chunk's extension with a line feed alone: " + chunked + "5;a\nb|hello|0||")
                 .map(text -> text.split(": ", 2))
@@ -176,6 +180,8 @@ class RequestParsingTest {
 
         assertThat(send(lines("GET /a HTTP/1.1|Host: x|" + many + "|"))).startsWith("HTTP/1.1 431 ");
         assertThat(send(lines("GET /a HTTP/1.1|Host: x|" + longest + "|"))).startsWith("HTTP/1.1 431 ");
+        assertThat(send(lines("GET /a HTTP/1.1|Host: x|" + ("X: " + "y".repeat(30_000) + "|").repeat(3) + "|")))
+                .startsWith("HTTP/1.1 431 ");
         assertThat(send(lines("GET /" + "%41".repeat(30_000) + " HTTP/1.1|Host: x||")))
                 .startsWith("HTTP/1.1 431 ");
         assertThat(send(lines("GET /" + "%41".repeat(20_000) + " HTTP/1.1|Host: x||")))
