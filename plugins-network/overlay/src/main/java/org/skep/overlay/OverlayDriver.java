@@ -5,7 +5,6 @@ import com.github.dockerjava.transport.DockerHttpClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -14,7 +13,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -103,9 +101,6 @@ public final class OverlayDriver implements NetworkDriver, Departure {
 
     /** When the interfaces, routes and rules were last found intact for a new task, by {@link System#nanoTime}. */
     private long lastVerified = System.nanoTime();
-
-    /** IDs of the networks whose running tasks have been checked since this component started. */
-    private final Set<String> repairedNetworks = new HashSet<>();
 
     @Activate
     public OverlayDriver(
@@ -256,21 +251,6 @@ public final class OverlayDriver implements NetworkDriver, Departure {
         }
     }
 
-    /**
-     * Repairs the interfaces of the tasks that were already running, once per network. Tasks that an earlier Skep
-     * release started on Engine 28 have wrong MAC addresses.
-     */
-    private void repairRunningTasks() {
-        repairedNetworks.retainAll(
-                dataPlane.overlays().stream().map(OverlayNetwork::networkId).collect(Collectors.toSet()));
-        for (OverlayNetwork overlay : dataPlane.overlays()) {
-            if (!repairedNetworks.contains(overlay.networkId())) {
-                taskInterfaces.tasksOn(overlay).forEach(container -> thread.execute(() -> repair(container)));
-                repairedNetworks.add(overlay.networkId());
-            }
-        }
-    }
-
     @Override
     public void connected(NetworkDescription network, String taskId) {
         // Tasks that start together share one update of the bridge ports.
@@ -409,7 +389,6 @@ public final class OverlayDriver implements NetworkDriver, Departure {
     private void runFullStep(Step step) {
         runStep(map -> {
             step.run(map);
-            repairRunningTasks();
             lastFailure = "";
         });
     }

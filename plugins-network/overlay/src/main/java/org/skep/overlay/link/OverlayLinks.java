@@ -39,7 +39,6 @@ public final class OverlayLinks {
     private static final Pattern FDB_ENTRY = Pattern.compile("(?m)^([0-9a-f:]{17}) dst ([0-9.]+) ");
     private static final Pattern BRIDGE_PORT = Pattern.compile("(?m)^[0-9]+: ([^@:\\s]+)");
     private static final Pattern NEIGHBOR = Pattern.compile("(?m)^([0-9.]+) lladdr ([0-9a-f:]{17}) ");
-    private static final Pattern VIP_ADDRESS = Pattern.compile(" inet ([0-9.]+/32) ");
 
     private final HostSystem host;
 
@@ -199,9 +198,6 @@ public final class OverlayLinks {
                         : ForwardingEntries.of(previous.config(), previous.services(), overlay);
                 ForwardingEntries.of(config, services, overlay)
                         .appendChangesFrom(before, previous == null, overlay, batches);
-                if (previous == null) {
-                    removeVirtualAddresses(overlay, batches);
-                }
             }
         }
         // Clear the cache first, because the kernel's state is unknown if a batch fails.
@@ -239,15 +235,6 @@ public final class OverlayLinks {
             }
         }
         return new ForwardingEntries(remote, vips);
-    }
-
-    /** Removes virtual IPs that earlier Skep releases added to the bridge as addresses. */
-    private void removeVirtualAddresses(OverlayNetwork overlay, Batches batches) throws InterruptedException {
-        Matcher addresses =
-                VIP_ADDRESS.matcher(host.run("", "ip", "-4", "-o", "addr", "show", "dev", overlay.bridge()));
-        while (addresses.find()) {
-            batches.ip().append("addr del " + addresses.group(1) + " dev " + overlay.bridge() + "\n");
-        }
     }
 
     /** Enables hairpin mode on the bridge's ports, so that a task can reach itself through its service's virtual IP. */
