@@ -2,7 +2,6 @@ package org.skep.overlay;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -11,12 +10,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
-import org.skep.api.network.Cidr;
 import org.skep.api.network.NetworkDescription;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.network.NetworkMap.SwarmNetwork;
-import org.skep.api.runtime.RuntimeDriver;
-import org.skep.overlay.BridgeNetworks.Bridge;
 import org.skep.overlay.config.ContainerAddresses;
 import org.skep.overlay.config.DataPlaneConfig;
 import org.skep.overlay.config.IngressPort;
@@ -28,7 +24,6 @@ import org.skep.overlay.firewall.ServiceRules;
 import org.skep.overlay.firewall.ServiceRulesCache;
 import org.skep.overlay.host.HostSystem;
 import org.skep.overlay.ipv6.Ipv6DataPlane;
-import org.skep.overlay.link.NeighborTableLimits;
 import org.skep.overlay.link.OverlayLinks;
 import org.skep.overlay.routing.PolicyRouting;
 import org.skep.overlay.wireguard.WireGuard;
@@ -36,15 +31,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconciles this host's engine networks, interfaces, routes and firewall rules with the network map. Every step is
- * idempotent, so a failed call can simply be repeated. Not thread-safe.
+ * Reconciles this host's routes and firewall rules with the network map, and selects the networks that {@link
+ * HostOverlays} sets up. Every step is idempotent, so a failed call can simply be repeated. Not thread-safe.
  */
 public final class DataPlane {
 
     private static final Logger LOG = LoggerFactory.getLogger(DataPlane.class);
 
     private final HostSystem host;
-    private final BridgeNetworks bridges;
+    private final HostOverlays networks;
     private final OverlayLinks links;
     private final WireGuard wireGuard;
     private final Firewall firewall;
@@ -54,41 +49,26 @@ public final class DataPlane {
     private final PortReservations ports;
     private final ServiceRulesCache serviceRulesCache = new ServiceRulesCache();
 
-    /** The networks that are set up on this host, by ID. */
-    private final Map<String, OverlayNetwork> overlays = new HashMap<>();
-
-    /** The IDs of the networks that must be set up again. Their rules stay up to date until then. */
-    private final Set<String> unverified = new HashSet<>();
+    /** A live view of the networks that are set up on this host, by ID. */
+    private final Map<String, OverlayNetwork> overlays;
 
     /** The IDs of the networks that tasks have requested since the daemon started. */
     private final Set<String> neededByTasks = new HashSet<>();
 
-    /**
-     * The last error from adopting a network that existed before a restart. The error is stored and thrown later, so
-     * that the failure does not block the other networks.
-     */
-    private Optional<SkepException> adoptionFailure = Optional.empty();
-
     /** Whether the last map required a network without tasks, even if that network could not be set up. */
     private boolean networkRequired;
-
-    /** Whether {@link #overlays} reflects the engine's networks. */
-    private boolean loaded;
 
     /** Whether the map comes from the managers and not from this host's cache. */
     private boolean mapIsCurrent = true;
 
     private volatile Optional<NetworkMap> appliedMap = Optional.empty();
 
-    private Optional<Cidr> dataAddress = Optional.empty();
     private ContainerAddresses containers = ContainerAddresses.NONE;
     private int nameServerPort = DnsServerBinding.PORT;
-    private Optional<String> neighborLimitWarning = Optional.empty();
     private List<String> addressWarnings = List.of();
 
     public DataPlane(HostSystem host, BridgeNetworks bridges, PortReservations ports, WireGuard wireGuard) {
         this.host = host;
-        this.bridges = bridges;
         this.links = new OverlayLinks(host);
         this.firewall = new Firewall(host);
         this.routing = new PolicyRouting(host);
@@ -96,6 +76,8 @@ public final class DataPlane {
         this.ipv6 = new Ipv6DataPlane(host, conntrack);
         this.ports = ports;
         this.wireGuard = wireGuard;
+        this.networks = new HostOverlays(host, bridges, links, wireGuard, routing, ipv6);
+        this.overlays = networks.byId();
     }
 
     /**
@@ -105,7 +87,7 @@ public final class DataPlane {
     public void setMapCurrent(boolean current) {
         if (current && !mapIsCurrent) {
             // Reload the engine's networks, because the current map may have networks that the cached map lacked.
-            loaded = false;
+            networks.invalidate();
         }
         mapIsCurrent = current;
     }
@@ -117,8 +99,8 @@ public final class DataPlane {
                 .orElseThrow(() -> SkepException.state(
                         "NETWORK_UNKNOWN", "this node has no address on network " + network.name() + " yet", ""));
         neededByTasks.add(network.id());
-        loadExisting(map);
-        setUp(network, overlay);
+        networks.loadExisting(map, mapIsCurrent);
+        networks.setUp(network, overlay);
         applyToKernel(map);
         return overlay;
     }
@@ -126,10 +108,10 @@ public final class DataPlane {
     /** Records that no task on this host needs the network any more, and removes the network if it is unused. */
     public void release(NetworkMap map, String networkId) throws InterruptedException {
         neededByTasks.remove(networkId);
-        loadExisting(map);
+        networks.loadExisting(map, mapIsCurrent);
         OverlayNetwork overlay = overlays.get(networkId);
         if (overlay != null && !isNeededWithoutTasks(map, overlay)) {
-            tearDown(overlay);
+            networks.tearDown(overlay);
         }
         applyToKernel(map);
     }
@@ -137,7 +119,7 @@ public final class DataPlane {
     /** Records that a task has started on the network, or was found running on it. */
     void onTaskConnected(NetworkMap map, String networkId) throws InterruptedException {
         neededByTasks.add(networkId);
-        loadExisting(map);
+        networks.loadExisting(map, mapIsCurrent);
         OverlayNetwork overlay = overlays.get(networkId);
         if (overlay != null) {
             links.enableHairpin(overlay);
@@ -159,7 +141,7 @@ public final class DataPlane {
                         ipv6.warnings().stream(),
                         firewall.warnings().stream(),
                         addressWarnings.stream(),
-                        neighborLimitWarning.stream())
+                        networks.neighborLimitWarning().stream())
                 .flatMap(lines -> lines)
                 .toList();
     }
@@ -215,7 +197,7 @@ public final class DataPlane {
 
     /** Brings this host in line with the map. */
     public void reconcile(NetworkMap map) throws InterruptedException {
-        loadExisting(map);
+        networks.loadExisting(map, mapIsCurrent);
         Optional<SkepException> failure = Optional.empty();
         networkRequired = false;
         for (SwarmNetwork network : map.networks().values()) {
@@ -224,9 +206,9 @@ public final class DataPlane {
             if (required.isPresent()) {
                 networkRequired = true;
                 try {
-                    setUp(network.description(), required.get());
+                    networks.setUp(network.description(), required.get());
                 } catch (SkepException e) {
-                    failure = isUnsupported(required.get()) ? failure : Optional.of(e);
+                    failure = networks.isUnsupported(required.get()) ? failure : Optional.of(e);
                 }
             }
         }
@@ -235,11 +217,11 @@ public final class DataPlane {
                 .filter(overlay -> !neededByTasks.contains(overlay.networkId()) && !isNeededWithoutTasks(map, overlay))
                 .toList();
         for (OverlayNetwork overlay : idle) {
-            tearDown(overlay);
+            networks.tearDown(overlay);
         }
         applyToKernel(map);
         // Throw last, so that one failed network does not block updates to the others.
-        failure = failure.or(() -> adoptionFailure);
+        failure = failure.or(networks::adoptionFailure);
         if (failure.isPresent()) {
             throw failure.get();
         }
@@ -300,7 +282,7 @@ public final class DataPlane {
         firewall.invalidate();
         ipv6.invalidate();
         routing.invalidate();
-        loaded = false;
+        networks.invalidate();
     }
 
     /** Checks everything, including changes that {@link #quickCheck} cannot detect. */
@@ -324,12 +306,7 @@ public final class DataPlane {
         neededByTasks.clear();
         networkRequired = false;
         ports.close();
-        boolean allRemoved = true;
-        for (Bridge bridge : bridges.list().values()) {
-            allRemoved &= remove(bridge);
-        }
-        overlays.clear();
-        loaded = false;
+        boolean allRemoved = networks.removeAll();
         wireGuard.tearDown();
         firewall.remove();
         ipv6.remove();
@@ -356,146 +333,6 @@ public final class DataPlane {
                 && map.services().values().stream()
                         .anyMatch(service ->
                                 !service.ports().isEmpty() || service.networks().containsKey(overlay.networkId()));
-    }
-
-    /** Adopts the networks that exist from before a restart of the daemon or the host. */
-    private void loadExisting(NetworkMap map) throws InterruptedException {
-        Optional<Cidr> address =
-                Optional.ofNullable(map.hosts().get(map.nodeId())).flatMap(host -> Cidr.parseIpv4(host.dataAddress()));
-        boolean unchanged = loaded && address.equals(dataAddress);
-        if (unchanged && adoptionFailure.isEmpty()) {
-            return;
-        }
-        if (!unchanged) {
-            unverified.addAll(overlays.keySet());
-        }
-        dataAddress = address;
-        loaded = false;
-        adoptionFailure = Optional.empty();
-        for (Map.Entry<String, Bridge> entry : bridges.list().entrySet()) {
-            SwarmNetwork network = map.networks().get(entry.getKey());
-            Optional<OverlayNetwork> overlay = Optional.ofNullable(network).flatMap(OverlayNetwork::of);
-            if (overlay.isPresent()) {
-                adopt(network.description(), overlay.get());
-            } else if (mapIsCurrent) {
-                overlays.remove(entry.getKey());
-                if (!remove(entry.getValue())) {
-                    LOG.info(
-                            "Cannot remove a network that was deleted from the swarm: a container is still connected to it");
-                }
-            }
-        }
-        overlays.keySet().removeAll(unverified);
-        unverified.clear();
-        loaded = true;
-    }
-
-    private void adopt(NetworkDescription network, OverlayNetwork overlay) throws InterruptedException {
-        try {
-            setUp(network, overlay);
-        } catch (SkepException e) {
-            if (e.code().equals(RuntimeDriver.UNAVAILABLE)) {
-                throw e; // While the engine is unreachable, every network would appear to be gone.
-            }
-            adoptionFailure = isUnsupported(overlay) ? adoptionFailure : Optional.of(e);
-        }
-    }
-
-    /**
-     * Returns whether the host lacks a feature that the network needs. Retrying does not help, and a warning reports
-     * it.
-     */
-    private boolean isUnsupported(OverlayNetwork overlay) {
-        return overlay.encrypted() && !wireGuard.isAvailable() || !ipv6.supports(overlay);
-    }
-
-    private void setUpEncryption(OverlayNetwork overlay) throws InterruptedException {
-        if (overlay.encrypted()) {
-            wireGuard.setUp(overlay, dataAddress);
-        }
-    }
-
-    private void setUp(NetworkDescription network, OverlayNetwork overlay) throws InterruptedException {
-        if (overlay.equals(overlays.get(overlay.networkId()))
-                && !unverified.contains(overlay.networkId())
-                && links.areUp(overlay)) {
-            return;
-        }
-        ipv6.requireSupport(overlay);
-        setUpEncryption(overlay);
-        createBridge(network, overlay);
-        if (!links.hasBridge(overlay)) {
-            throw SkepException.external(
-                    "ENGINE_ELSEWHERE",
-                    "network " + network.name() + ": the Docker Engine created the bridge " + overlay.bridge()
-                            + ", but not on this host",
-                    "overlay networks require an engine that runs as root on the same host as skepd",
-                    null);
-        }
-        try {
-            // While the engine was busy, updateRules may have deleted the interface, which no recorded network used.
-            setUpEncryption(overlay);
-            links.setUp(overlay, dataAddress);
-            ipv6.setUp(overlay);
-            routing.setUp(overlay);
-            neighborLimitWarning = NeighborTableLimits.raise(host);
-        } catch (SkepException e) {
-            discard(overlay);
-            throw e;
-        }
-        recordOverlay(overlay);
-    }
-
-    /**
-     * Creates the engine network and its bridge. If another program has deleted the bridge interface, the engine
-     * network is removed and created again, because that is the only way to make the engine recreate the interface.
-     */
-    private void createBridge(NetworkDescription network, OverlayNetwork overlay) throws InterruptedException {
-        int mtu = links.mtu(overlay, dataAddress);
-        bridges.create(network, overlay, mtu);
-        if (!links.hasBridge(overlay)) {
-            Bridge stale = bridges.list().get(overlay.networkId());
-            if (stale != null && remove(stale)) {
-                bridges.create(network, overlay, mtu);
-            }
-        }
-    }
-
-    /**
-     * Adds the network to {@link #overlays}. If an older network had the same name, the engine has already removed it,
-     * so this also deletes the older network's VXLAN interface.
-     */
-    private void recordOverlay(OverlayNetwork overlay) throws InterruptedException {
-        for (OverlayNetwork former : overlays()) {
-            if (former.name().equals(overlay.name()) && !former.networkId().equals(overlay.networkId())) {
-                links.tearDown(former.vni());
-                overlays.remove(former.networkId());
-            }
-        }
-        overlays.put(overlay.networkId(), overlay);
-        unverified.remove(overlay.networkId());
-    }
-
-    /** Removes a network whose setup failed, unless a container is connected to it. */
-    private void discard(OverlayNetwork overlay) throws InterruptedException {
-        try {
-            tearDown(overlay);
-        } catch (SkepException e) {
-            LOG.debug("Network {} remains partly set up until the next attempt", overlay.name(), e);
-        }
-    }
-
-    private void tearDown(OverlayNetwork overlay) throws InterruptedException {
-        Bridge bridge = bridges.list().get(overlay.networkId());
-        if (bridge == null || remove(bridge)) {
-            overlays.remove(overlay.networkId());
-        } else {
-            LOG.info("Keeping network {} on this node: a container is still connected to it", overlay.name());
-        }
-    }
-
-    private boolean remove(Bridge bridge) throws InterruptedException {
-        return bridges.remove(bridge) && links.tearDown(bridge.vni());
     }
 
     private void applyToKernel(NetworkMap map) throws InterruptedException {
