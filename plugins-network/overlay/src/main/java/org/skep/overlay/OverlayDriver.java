@@ -2,18 +2,12 @@ package org.skep.overlay;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.transport.DockerHttpClient;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -30,22 +24,17 @@ import org.skep.api.network.NetworkMap;
 import org.skep.api.network.SwarmNetworks;
 import org.skep.api.node.Departure;
 import org.skep.api.runtime.NetworkConnection;
-import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.overlay.check.ConnectivityCheck;
 import org.skep.overlay.check.HostSupportCheck;
 import org.skep.overlay.check.SocketPeerProbe;
 import org.skep.overlay.config.OverlayNetwork;
-import org.skep.overlay.config.PortReservations;
 import org.skep.overlay.host.HostSystem;
 import org.skep.overlay.host.LinuxHostSystem;
 import org.skep.overlay.host.Sandboxes;
 import org.skep.overlay.link.TaskInterfaceCheck;
 import org.skep.overlay.routing.PolicyRouting;
-import org.skep.overlay.wireguard.WireGuard;
 import org.skep.overlay.wireguard.WireGuardKeyPublisher;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The overlay network driver. Overlay networks keep working while the daemon is down, and are removed when the node
@@ -64,40 +53,15 @@ import org.slf4j.LoggerFactory;
 @SatisfyingConditionTarget("(osgi.condition.id=" + HostSupportCheck.CONDITION_ID + ")")
 public final class OverlayDriver implements NetworkDriver, Departure {
 
-    private static final Logger LOG = LoggerFactory.getLogger(OverlayDriver.class);
-    private static final Duration QUICK_CHECK_INTERVAL = Duration.ofSeconds(5);
-    private static final Duration FULL_CHECK_INTERVAL = Duration.ofMinutes(1);
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(3);
-
     private final HostSystem host;
-    private final HostSupportCheck hostSupport;
-    private final PortReservations ports = new PortReservations();
-    private final DnsServerBinding dns = new DnsServerBinding();
-    private final WireGuardKeyPublisher keyPublisher;
-    private final WireGuard wireGuard;
-    private final DataPlane dataPlane;
-    private final StandaloneContainerTracker standalone;
-    private final TaskInterfaceCheck taskInterfaces;
-    private final AtomicBoolean updateScheduled = new AtomicBoolean();
+    private final OverlayReconciler reconciler;
     private final DriverThread thread = new DriverThread();
-    private final EngineCalls engineCalls = new EngineCalls(thread, this::updateRules);
+    private final DnsServerBinding dns = new DnsServerBinding();
+    private final DataPlane dataPlane;
+    private final TaskInterfaceCheck taskInterfaces;
 
     /** The IDs of the networks that tasks have joined since their bridge ports were last configured. */
     private final Set<String> joinedNetworks = ConcurrentHashMap.newKeySet();
-
-    private volatile SwarmNetworks swarm;
-    private volatile NameServer nameServer;
-
-    /** Whether this node has left its swarm and has not joined another. */
-    private volatile boolean leftSwarm;
-
-    private SwarmNetworks.Follower subscription = () -> {};
-
-    /** The message of the current failure, so that a persistent failure is logged once. */
-    private String lastFailure = "";
-
-    private boolean retryScheduled;
-    private List<Future<?>> checks = List.of();
 
     /** When the interfaces, routes and rules were last found intact for a new task, by {@link System#nanoTime}. */
     private long lastVerified = System.nanoTime();
@@ -125,78 +89,33 @@ public final class OverlayDriver implements NetworkDriver, Departure {
             HostSupportCheck hostSupport,
             WireGuardKeyPublisher keyPublisher) {
         this.host = host;
-        this.hostSupport = hostSupport;
-        this.keyPublisher = keyPublisher;
-        wireGuard = new WireGuard(host, keyPublisher::publish);
-        dataPlane = new DataPlane(host, engineCalls.wrap(BridgeNetworks.class, bridges), ports, wireGuard);
-        taskInterfaces = new TaskInterfaceCheck(host, engineCalls.wrap(Sandboxes.class, sandboxes));
-        standalone = new StandaloneContainerTracker(
-                engineCalls.wrap(ContainerMonitor.class, containers),
-                thread,
-                this::reportContainers,
-                addresses -> runStep(map -> dataPlane.updateContainers(map, addresses)),
-                container -> thread.execute(() -> repair(container)));
-        thread.execute(() -> runKeyStep(wireGuard::detect));
+        reconciler =
+                new OverlayReconciler(host, bridges, containers, sandboxes, hostSupport, keyPublisher, thread, dns);
+        dataPlane = reconciler.dataPlane();
+        taskInterfaces = reconciler.taskInterfaces();
     }
 
     @Activate
     void start() {
-        keyPublisher.onRenewal(() -> thread.execute(() -> runKeyStep(wireGuard::renewKey)));
-        thread.start();
-    }
-
-    /** Runs the periodic checks only while this host has or needs an overlay network. */
-    private void updateChecks() {
-        if (!dataPlane.isInUse()) {
-            checks.forEach(check -> check.cancel(false));
-            checks = List.of();
-        } else if (checks.isEmpty()) {
-            checks = List.of(
-                    thread.scheduleEvery(QUICK_CHECK_INTERVAL, () -> runStep(dataPlane::quickCheck)),
-                    thread.scheduleEvery(FULL_CHECK_INTERVAL, () -> runFullStep(dataPlane::fullCheck)),
-                    // The exit of a task triggers no scan, but its host ports must leave the firewall.
-                    thread.scheduleEvery(FULL_CHECK_INTERVAL, standalone::scheduleScan));
-        }
+        reconciler.start();
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
-    synchronized void setSwarm(SwarmNetworks networks) {
-        subscription.close();
-        leftSwarm = false;
-        swarm = networks;
-        subscription = networks.follow(this::scheduleUpdate, dataPlane::appliedMap);
-        scheduleUpdate();
-        standalone.scheduleScan();
+    void setSwarm(SwarmNetworks networks) {
+        reconciler.setSwarm(networks);
     }
 
-    private void reportContainers(List<SwarmNetworks.JoinedContainer> containers) {
-        SwarmNetworks networks = swarm;
-        if (networks != null) {
-            // Report the standalone containers on this host to the swarm.
-            networks.joined(containers);
-        }
-    }
-
-    /** Leaves the host unchanged, because the daemon may only be restarting. */
-    synchronized void unsetSwarm(SwarmNetworks networks) {
-        if (swarm == networks) {
-            subscription.close();
-            swarm = null;
-        }
+    void unsetSwarm(SwarmNetworks networks) {
+        reconciler.unsetSwarm(networks);
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
-    void setNameServer(NameServer newServer) {
-        nameServer = newServer;
-        scheduleUpdate();
+    void setNameServer(NameServer server) {
+        reconciler.setNameServer(server);
     }
 
-    void unsetNameServer(NameServer oldServer) {
-        if (nameServer == oldServer) {
-            nameServer = null;
-            // Queue this behind pending work, which could otherwise start the old server again.
-            thread.execute(() -> dns.update(Optional.ofNullable(nameServer), dataPlane.overlays()));
-        }
+    void unsetNameServer(NameServer server) {
+        reconciler.unsetNameServer(server);
     }
 
     @Override
@@ -211,9 +130,9 @@ public final class OverlayDriver implements NetworkDriver, Departure {
 
     @Override
     public String ensure(NetworkDescription network) throws InterruptedException {
-        return call(() -> {
-            OverlayNetwork overlay = dataPlane.ensure(map(), network);
-            publishStatus();
+        return reconciler.call(() -> {
+            OverlayNetwork overlay = dataPlane.ensure(reconciler.map(), network);
+            reconciler.publishStatus();
             return overlay.name();
         });
     }
@@ -223,32 +142,21 @@ public final class OverlayDriver implements NetworkDriver, Departure {
         long requestTime = System.nanoTime();
         List<String> networks =
                 task.networks().stream().map(NetworkConnection::runtimeName).toList();
-        Collection<OverlayNetwork> overlays = call(() -> {
+        Collection<OverlayNetwork> overlays = reconciler.call(() -> {
             // Tasks that start together share one check.
             if (lastVerified - requestTime < 0) {
                 long begin = System.nanoTime();
-                if (dataPlane.verifyTaskNetworks(map(), networks)) {
+                if (dataPlane.verifyTaskNetworks(reconciler.map(), networks)) {
                     lastVerified = begin;
                 }
             }
             // Scan now, so that the firewall rules include the task's host ports.
             if (!task.ports().isEmpty()) {
-                standalone.scan();
+                reconciler.standalone().scan();
             }
             return dataPlane.overlays();
         });
         taskInterfaces.setUp(task, overlays);
-    }
-
-    /** Repairs the interfaces of a running task. It is too late to fail the task, so errors are only logged. */
-    private void repair(String container) {
-        try {
-            taskInterfaces.repair(container, dataPlane.overlays());
-        } catch (SkepException e) {
-            LOG.warn("Container {}: {}", container, e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     @Override
@@ -257,20 +165,20 @@ public final class OverlayDriver implements NetworkDriver, Departure {
         if (joinedNetworks.add(network.id())) {
             thread.execute(() -> {
                 joinedNetworks.remove(network.id());
-                runStep(map -> dataPlane.onTaskConnected(map, network.id()));
+                reconciler.runStep(map -> dataPlane.onTaskConnected(map, network.id()));
             });
         }
     }
 
     @Override
     public void release(NetworkDescription network) {
-        if (leftSwarm) {
+        if (reconciler.hasLeftSwarm()) {
             return;
         }
         try {
-            call(() -> {
-                dataPlane.release(map(), network.id());
-                publishStatus();
+            reconciler.call(() -> {
+                dataPlane.release(reconciler.map(), network.id());
+                reconciler.publishStatus();
                 return network;
             });
         } catch (InterruptedException e) {
@@ -280,7 +188,7 @@ public final class OverlayDriver implements NetworkDriver, Departure {
 
     @Override
     public List<String> nameServers(NetworkDescription network) {
-        return Optional.ofNullable(map().networks().get(network.id()))
+        return Optional.ofNullable(reconciler.map().networks().get(network.id()))
                 .flatMap(OverlayNetwork::of)
                 .filter(dns::isServed)
                 .map(overlay -> overlay.address().hostAddress())
@@ -290,19 +198,20 @@ public final class OverlayDriver implements NetworkDriver, Departure {
 
     @Override
     public List<HostPath> check(NetworkDescription network) throws InterruptedException {
-        NetworkMap map = map();
-        OverlayNetwork overlay = call(() -> dataPlane.overlays().stream()
+        NetworkMap map = reconciler.map();
+        OverlayNetwork overlay = reconciler.call(() -> dataPlane.overlays().stream()
                 .filter(candidate -> candidate.networkId().equals(network.id()))
                 .findFirst()
                 .orElseThrow(() -> SkepException.state(
                         "NETWORK_NOT_HERE",
-                        "the network is not set up on this node" + (lastFailure.isEmpty() ? "" : ": " + lastFailure),
+                        "the network is not set up on this node"
+                                + (reconciler.lastFailure().isEmpty() ? "" : ": " + reconciler.lastFailure()),
                         "")));
-        List<String> faults = new ArrayList<>(call(dataPlane::findDrift));
-        faults.addAll(call(() -> lastFailure.isEmpty()
+        List<String> faults = new ArrayList<>(reconciler.call(dataPlane::findDrift));
+        faults.addAll(reconciler.call(() -> reconciler.lastFailure().isEmpty()
                 ? List.<String>of()
-                : List.of("its overlay networks are not up to date: " + lastFailure)));
-        faults.addAll(taskInterfaces.faults(overlay, call(dataPlane::overlays)));
+                : List.of("its overlay networks are not up to date: " + reconciler.lastFailure())));
+        faults.addAll(taskInterfaces.faults(overlay, reconciler.call(dataPlane::overlays)));
         if (!faults.isEmpty()) {
             int more = faults.size() - 1;
             throw SkepException.state(
@@ -315,191 +224,11 @@ public final class OverlayDriver implements NetworkDriver, Departure {
     /** Removes all overlay networks from this host when the node leaves the swarm. */
     @Override
     public void depart() throws InterruptedException {
-        unsetSwarm(swarm);
-        leftSwarm = true;
-        call(() -> {
-            clear();
-            return this;
-        });
-    }
-
-    /**
-     * Removes all overlay networks after the node has left the swarm. If containers still use a network, throws and
-     * schedules a retry.
-     */
-    private void clear() throws InterruptedException {
-        if (!leftSwarm) {
-            return;
-        }
-        dns.update(Optional.empty(), List.of());
-        try {
-            dataPlane.clear();
-        } catch (SkepException e) {
-            thread.schedule(this::retryClear, RETRY_DELAY);
-            throw e;
-        }
-        updateChecks();
-        standalone.setNetworks(List.of());
-    }
-
-    private void retryClear() {
-        try {
-            clear();
-        } catch (SkepException e) {
-            LOG.debug("Cannot remove the overlay networks after leaving the swarm: they are still in use", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private NetworkMap map() {
-        SwarmNetworks networks = swarm;
-        if (networks == null) {
-            throw SkepException.state(
-                    RuntimeDriver.UNAVAILABLE, "the node has not received the swarm's network map yet", "");
-        }
-        return networks.now();
-    }
-
-    private void scheduleUpdate() {
-        // Coalesce changes that arrive together.
-        if (!updateScheduled.getAndSet(true)) {
-            thread.execute(() -> {
-                updateScheduled.set(false);
-                runFullStep(dataPlane::reconcile);
-            });
-        }
-    }
-
-    /** Keeps the load balancer up to date while another step waits for the engine. The queued update reports errors. */
-    private void updateRules() {
-        SwarmNetworks networks = swarm;
-        try {
-            if (networks != null) {
-                dataPlane.updateRules(networks.now());
-            }
-        } catch (SkepException e) {
-            LOG.debug("Cannot update the rules while the engine does not respond", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Runs a step that covers all networks. Only such a step can clear the recorded failure. */
-    private void runFullStep(Step step) {
-        runStep(map -> {
-            step.run(map);
-            lastFailure = "";
-        });
-    }
-
-    private void runStep(Step step) {
-        SwarmNetworks networks = swarm;
-        if (networks == null) {
-            return;
-        }
-        try {
-            dataPlane.setMapCurrent(networks.isCurrent());
-            step.run(map());
-            publishStatus();
-        } catch (InterruptedException interrupt) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException e) {
-            String reason = String.valueOf((e instanceof SkepException error ? explain(error) : e).getMessage());
-            if (!lastFailure.equals(reason)) {
-                lastFailure = reason;
-                LOG.warn("Cannot update the overlay networks on this host: {}", lastFailure, e);
-            }
-            publishStatus();
-            retry();
-        }
-    }
-
-    /** Schedules at most one retry, because retries would otherwise multiply with each failure. */
-    private void retry() {
-        if (!retryScheduled) {
-            retryScheduled = true;
-            thread.schedule(
-                    () -> {
-                        retryScheduled = false;
-                        scheduleUpdate();
-                    },
-                    RETRY_DELAY);
-        }
-    }
-
-    private void runKeyStep(KeyStep step) {
-        try {
-            step.run();
-            publishStatus();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException e) {
-            LOG.warn("Cannot create a WireGuard key for encrypted networks: {}", e.getMessage(), e);
-        }
-    }
-
-    /** Updates the checks, the DNS server, the container tracker and the node's warnings to match the current networks. */
-    private void publishStatus() {
-        updateChecks();
-        dns.update(Optional.ofNullable(nameServer), dataPlane.overlays());
-        if (dataPlane.setNameServerPort(dns.port())) {
-            scheduleUpdate();
-        }
-        standalone.setNetworks(dataPlane.overlays());
-        Stream<String> failureWarning = lastFailure.isEmpty()
-                ? Stream.empty()
-                : Stream.of("overlay networks are not up to date: " + lastFailure);
-        hostSupport.report(
-                Stream.of(
-                                failureWarning,
-                                ports.warnings().stream(),
-                                dns.warnings().stream(),
-                                dataPlane.warnings().stream(),
-                                standalone.warnings().stream(),
-                                taskInterfaces.warnings().stream())
-                        .flatMap(lines -> lines)
-                        .toList(),
-                ports.conflicts());
-    }
-
-    private SkepException explain(SkepException error) {
-        SwarmNetworks networks = swarm;
-        return hostSupport.explain(
-                error,
-                networks == null
-                        ? OptionalInt.empty()
-                        : networks.now().networks().values().stream()
-                                .mapToInt(NetworkMap.SwarmNetwork::dataPort)
-                                .findFirst());
-    }
-
-    private <T> T call(Callable<T> work) throws InterruptedException {
-        try {
-            return thread.call(work);
-        } catch (SkepException e) {
-            throw explain(e);
-        }
+        reconciler.depart();
     }
 
     @Deactivate
     void close() throws InterruptedException {
-        keyPublisher.onRenewal(() -> {});
-        unsetSwarm(swarm);
-        thread.close();
-        engineCalls.close();
-        // Close this after the thread has stopped, so that no retry subscribes to engine events again.
-        standalone.close();
-        dns.update(Optional.empty(), List.of());
-        ports.close();
-        hostSupport.report(List.of(), List.of());
-    }
-
-    private interface KeyStep {
-        void run() throws InterruptedException;
-    }
-
-    private interface Step {
-        void run(NetworkMap map) throws InterruptedException;
+        reconciler.close();
     }
 }
