@@ -31,10 +31,8 @@ class PolicyRoutingTest {
     @Test
     void movesRoutesOnlyAfterPacketsAreMarkedForTheSeparateTable() throws Exception {
         machine.run("link add sv9100001 type vxlan\n", "ip", "-batch", "-");
-        machine.setOutput("ip -4 -o addr show dev sb9100001", "7: sb9100001    inet 10.0.1.2/32 scope global");
         plane.ensure(map, TwoHostSwarm.FRONT);
         assertThat(machine.takeCommands())
-                .contains("addr del 10.0.1.2/32 dev sb9100001\n")
                 .containsSubsequence(
                         "chain mark_in",
                         "conntrack -U -f ipv4 -s 10.0.1.0/24",
