@@ -22,7 +22,7 @@ import org.skep.api.SkepException;
 import org.skep.api.file.DirectoryTree;
 import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
-import org.skep.api.node.SkepVersions;
+import org.skep.daemon.SkepVersions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

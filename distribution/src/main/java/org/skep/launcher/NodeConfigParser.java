@@ -19,13 +19,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.skep.api.node.MavenRepository;
+import org.skep.daemon.MavenRepository;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.NodeConfig.ApiEndpoints;
 import org.skep.api.node.NodeConfig.Backups;
 import org.skep.api.node.NodeConfig.LogLevel;
 import org.skep.api.node.NodeConfig.RuntimeChoice;
-import org.skep.api.node.RebootCommand;
+import org.skep.daemon.RebootCommand;
 import org.skep.api.text.Durations;
 
 /** Validates the settings and converts them to a {@link NodeConfig}. All values are validated here. */

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.osgi.service.component.ComponentConstants;
 import org.skep.allocator.Allocator;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.ServiceExtension;

@@ -3,7 +3,7 @@ package org.skep.doctor;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import org.skep.api.node.LogLevelControl;
+import org.skep.daemon.LogLevelControl;
 import org.skep.api.node.NodeConfig.LogLevel;
 import org.skep.api.swarm.NodeQuery;
 import org.skep.api.swarm.NodeQueryHandler;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.api.file.DurableFile;
-import org.skep.api.node.StateCipher;
+import org.skep.daemon.StateCipher;
 import org.skep.protocol.control.RecordedEvent;
 import org.skep.protocol.control.RecordedEventList;
 import org.slf4j.Logger;

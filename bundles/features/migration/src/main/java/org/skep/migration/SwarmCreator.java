@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.api.network.Cidr;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.control.SwarmLifecycle;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.NodeSpec;

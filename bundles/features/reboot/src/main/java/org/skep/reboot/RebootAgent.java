@@ -19,7 +19,7 @@ import org.skep.agent.support.BootId;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
 import org.skep.api.network.HostNetworking;
-import org.skep.api.node.RebootCommand;
+import org.skep.daemon.RebootCommand;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.api.swarm.NodeQuery;

@@ -2,7 +2,6 @@ package org.skep.daemon;
 
 import java.util.List;
 import java.util.Set;
-import org.skep.api.node.SwarmBundles;
 
 /** Describes the plug-ins in this node's framework. */
 public interface PluginCatalog {

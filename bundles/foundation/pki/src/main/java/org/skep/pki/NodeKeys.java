@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.api.node.NodeIdentity;
 import org.skep.protocol.Certificate;
 import org.skep.protocol.NodeSpec;
@@ -13,7 +13,7 @@ import org.skep.protocol.RootCA;
 /**
  * This node's keys, stored in {@code keys/} in the state directory. The service is present on every node. The keys are
  * <em>open</em> when they are decrypted and loaded in memory. While the keys are open,
- * {@link org.skep.api.node.NodeCredentials} and {@link org.skep.api.node.StateCipher} are registered as services, and
+ * {@link org.skep.api.node.NodeCredentials} and {@link org.skep.daemon.StateCipher} are registered as services, and
  * the certificate is renewed automatically.
  *
  * <p>Call the methods from one thread at a time.

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.List;
-import org.skep.api.node.ApiCertificates;
+import org.skep.daemon.ApiCertificates;
 import org.skep.pki.usercert.LocalApiCertificates;
 import org.skep.pki.x509.CertificateAuthority;
 import org.skep.pki.x509.Pem;

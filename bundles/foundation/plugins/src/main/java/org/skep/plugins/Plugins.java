@@ -3,7 +3,7 @@ package org.skep.plugins;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.skep.api.node.SwarmBundles.Drivers;
+import org.skep.daemon.SwarmBundles.Drivers;
 
 /**
  * Manages the bundles of this node. Methods return a plan; nothing changes until {@link BundleChange#apply} is called.

@@ -3,7 +3,7 @@ package org.skep.rpc;
 import io.grpc.ManagedChannel;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 
 /**
  * Opens dedicated channels for CA calls, whose caller has no certificate yet or is about to replace it. The service is

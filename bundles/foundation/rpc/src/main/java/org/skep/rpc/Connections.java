@@ -2,8 +2,8 @@ package org.skep.rpc;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
-import org.skep.api.node.Endpoint;
-import org.skep.api.node.KnownManagers;
+import org.skep.daemon.Endpoint;
+import org.skep.daemon.KnownManagers;
 
 /**
  * Shared gRPC channels from this node to managers, using mutual TLS with the node's current certificate. The service is

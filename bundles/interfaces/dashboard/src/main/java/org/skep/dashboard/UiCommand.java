@@ -16,7 +16,7 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
 import org.skep.api.monitor.DashboardRoute;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.shell.users.Login;

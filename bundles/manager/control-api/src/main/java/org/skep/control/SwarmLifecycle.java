@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.NodeSpec;
 import org.skep.store.backup.Backup;

@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.dispatcher.InProcessDispatcher.TestCaller;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.NodeStatus.State;

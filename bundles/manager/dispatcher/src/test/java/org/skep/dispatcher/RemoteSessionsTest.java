@@ -8,8 +8,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.skep.api.node.Endpoint;
-import org.skep.api.node.NodeAddresses;
+import org.skep.daemon.Endpoint;
+import org.skep.daemon.NodeAddresses;
 import org.skep.dispatcher.InProcessDispatcher.TestCaller;
 import org.skep.protocol.AssignmentsMessage;
 import org.skep.protocol.AssignmentsRequest;
@@ -318,7 +318,7 @@ class RemoteSessionsTest extends RemoteSessionFixture {
 
     @Test
     void rejectsDuplicateOfLeader() {
-        leader.setInstance(new org.skep.api.node.DaemonInstance("leader"));
+        leader.setInstance(new org.skep.daemon.DaemonInstance("leader"));
         FakeWorker own = new FakeWorker(leader, "n1");
         loops.settle();
         RemoteWorker copy = open(TestCaller.daemon("n1", "copy"));

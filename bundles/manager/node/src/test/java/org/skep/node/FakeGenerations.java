@@ -7,7 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.List;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.protocol.Peer;
 import org.skep.protocol.generation.GenerationStatus;
 import org.skep.protocol.generation.GenerationsGrpc;

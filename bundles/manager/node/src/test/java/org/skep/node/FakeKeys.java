@@ -13,7 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import org.skep.api.SkepException;
 import org.skep.api.file.DirectoryTree;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.api.node.NodeIdentity;
 import org.skep.pki.NodeKeys;
 import org.skep.protocol.Certificate;

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.SkepException;
-import org.skep.api.node.ManagerStart;
-import org.skep.api.node.NodeFacts;
+import org.skep.daemon.ManagerStart;
+import org.skep.daemon.NodeFacts;
 import org.skep.api.node.NodeIdentity;
 import org.skep.control.SwarmLifecycle;
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.skep.agent.state.TaskStateStore;
 import org.skep.agent.volume.MarkerFile;
 import org.skep.api.SkepException;
-import org.skep.api.node.SwarmBundles.Drivers;
+import org.skep.daemon.SwarmBundles.Drivers;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.TaskExit;

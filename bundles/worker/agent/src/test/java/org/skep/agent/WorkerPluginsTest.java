@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
-import org.skep.api.node.SwarmBundles;
+import org.skep.daemon.SwarmBundles;
 import org.skep.protocol.AssignmentsMessage;
 import org.skep.protocol.file.FileReference;
 import org.skep.protocol.plugin.HostPlugin;

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.skep.api.node.SkepVersions;
+import org.skep.daemon.SkepVersions;
 import org.skep.protocol.AssignmentsMessage;
 import org.skep.protocol.file.FileReference;
 import org.skep.protocol.upgrade.HostVersion;

@@ -2,7 +2,7 @@ package org.skep.shell.commands.plugin;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.skep.api.node.SwarmBundles.Drivers;
+import org.skep.daemon.SwarmBundles.Drivers;
 import org.skep.control.Control;
 import org.skep.protocol.Node;
 import org.skep.protocol.plugin.HostPlugin;

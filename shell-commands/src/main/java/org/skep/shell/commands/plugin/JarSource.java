@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.skep.api.SkepException;
 import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
-import org.skep.api.node.MavenRepository;
+import org.skep.daemon.MavenRepository;
 import org.skep.api.util.Sha256;
 import picocli.CommandLine.Option;
 

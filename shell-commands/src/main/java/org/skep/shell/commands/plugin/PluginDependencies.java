@@ -3,7 +3,7 @@ package org.skep.shell.commands.plugin;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.skep.api.node.SwarmBundles;
+import org.skep.daemon.SwarmBundles;
 import org.skep.protocol.plugin.SwarmPlugin;
 
 /** Finds the plug-ins of the swarm that need each other, from the wiring of this node's bundles. */

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
-import org.skep.api.node.SwarmBundles.Drivers;
+import org.skep.daemon.SwarmBundles.Drivers;
 import org.skep.control.Control;
 import org.skep.protocol.Node;
 import org.skep.protocol.PluginVersions;

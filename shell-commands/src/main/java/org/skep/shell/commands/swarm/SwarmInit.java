@@ -14,7 +14,7 @@ import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.control.Control;
 import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Needs;

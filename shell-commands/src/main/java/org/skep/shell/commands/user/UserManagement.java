@@ -10,7 +10,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
-import org.skep.api.node.ApiCertificates;
+import org.skep.daemon.ApiCertificates;
 import org.skep.control.Control;
 import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.UserRules;

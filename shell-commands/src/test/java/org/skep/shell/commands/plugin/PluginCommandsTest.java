@@ -9,7 +9,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.command.ShellCommand;
-import org.skep.api.node.MavenRepository;
+import org.skep.daemon.MavenRepository;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;

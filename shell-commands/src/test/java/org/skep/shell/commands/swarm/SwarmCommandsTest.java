@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.StillRunning;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.control.Clusters;
 import org.skep.control.SwarmLifecycle;
 import org.skep.protocol.ClusterSpec;

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import org.skep.api.SkepException;
-import org.skep.api.node.SwarmBundles;
+import org.skep.daemon.SwarmBundles;
 import org.skep.control.testing.FakeLeader;
 import org.skep.protocol.Node;
 import org.skep.protocol.control.ControlGrpc;

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.api.command.ShellCommand;
-import org.skep.api.node.ApiCertificates;
+import org.skep.daemon.ApiCertificates;
 import org.skep.protocol.AccessFiles;
 import org.skep.protocol.access.NodeAccess;
 import org.skep.protocol.access.SwarmAccess;

@@ -13,7 +13,7 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.skep.api.SkepException;
-import org.skep.api.node.StateCipher;
+import org.skep.daemon.StateCipher;
 
 /** AES-GCM with a key that is derived from a number. */
 public final class TestCipher implements StateCipher {

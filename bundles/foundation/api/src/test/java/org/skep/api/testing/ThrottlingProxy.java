@@ -10,7 +10,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 
 /** A TCP proxy that can limit bandwidth, or stop forwarding to simulate a host that lost power. */
 public final class ThrottlingProxy implements AutoCloseable {

@@ -4,7 +4,7 @@ import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.protocol.Node;
 import org.skep.protocol.file.FileCopiesGrpc;
 import org.skep.protocol.file.FileReference;

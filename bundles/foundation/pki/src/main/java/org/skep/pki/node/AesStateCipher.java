@@ -12,7 +12,7 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.skep.api.SkepException;
-import org.skep.api.node.StateCipher;
+import org.skep.daemon.StateCipher;
 
 /**
  * Encrypts with AES-256-GCM and a random nonce. The format is a version byte, the nonce, the ciphertext and the tag.

@@ -1,6 +1,6 @@
 package org.skep.pki.node;
 
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 
 /** Creates CA clients for managers. The caller closes each client. */
 interface CaClientFactory {

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.IvParameterSpec;
-import org.skep.api.node.StateCipher;
+import org.skep.daemon.StateCipher;
 
 /**
  * Decrypts any range of an AES-GCM ciphertext. GCM encrypts in counter mode, starting with counter 2 (NIST SP 800-38D,

@@ -5,7 +5,7 @@ import java.time.Clock;
 import java.util.function.Supplier;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.pki.x509.RootCertificates;
 import org.skep.rpc.CertificateConnections;
 

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.api.node.NodeCredentials;
-import org.skep.api.node.StateCipher;
+import org.skep.daemon.StateCipher;
 import org.skep.pki.UnlockKey;
 import org.skep.pki.x509.RootCertificates;
 import org.slf4j.Logger;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.skep.api.ErrorCodes;
 import org.skep.api.ErrorKind;
 import org.skep.api.SkepException;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.pki.JoinToken;
 import org.skep.pki.UnlockKey;
 import org.skep.pki.x509.RootCertificates;

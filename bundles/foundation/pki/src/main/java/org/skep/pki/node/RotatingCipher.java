@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
-import org.skep.api.node.StateCipher;
+import org.skep.daemon.StateCipher;
 
 /** Encrypts with the current state key, and decrypts with the current key or an earlier one. */
 final class RotatingCipher implements StateCipher {

@@ -28,7 +28,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
-import org.skep.api.node.ApiCertificates;
+import org.skep.daemon.ApiCertificates;
 import org.skep.api.node.NodeConfig;
 import org.skep.pki.x509.CertificateAuthority;
 import org.skep.pki.x509.KeyAlgorithms;

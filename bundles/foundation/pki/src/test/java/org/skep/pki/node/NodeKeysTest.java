@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
 import org.skep.api.node.NodeCredentials;
 import org.skep.api.node.NodeIdentity;
-import org.skep.api.node.StateCipher;
+import org.skep.daemon.StateCipher;
 import org.skep.pki.NodeKeys.State;
 import org.skep.pki.RootRotation;
 import org.skep.pki.UnlockKey;

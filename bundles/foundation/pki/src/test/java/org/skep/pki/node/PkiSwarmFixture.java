@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.skep.api.SkepException;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.api.node.NodeIdentity;
 import org.skep.pki.NodeKeys;
 import org.skep.pki.UnlockKey;

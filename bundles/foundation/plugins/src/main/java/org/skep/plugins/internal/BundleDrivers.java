@@ -8,7 +8,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.skep.api.network.NetworkDriver;
-import org.skep.api.node.SwarmBundles.Drivers;
+import org.skep.daemon.SwarmBundles.Drivers;
 import org.skep.api.volume.VolumeDriver;
 
 /** The volume and network drivers of a bundle. */

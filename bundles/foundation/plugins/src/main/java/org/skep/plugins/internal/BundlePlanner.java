@@ -18,7 +18,7 @@ import org.osgi.service.resolver.ResolutionException;
 import org.osgi.util.tracker.ServiceTracker;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.api.node.DriverUsageSource;
+import org.skep.daemon.DriverUsageSource;
 
 /** Checks a change of a bundle without making the change, and lists the effects on other bundles. */
 final class BundlePlanner {

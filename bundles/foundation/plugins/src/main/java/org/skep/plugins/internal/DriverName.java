@@ -16,7 +16,7 @@ import javax.xml.parsers.ParserConfigurationException;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.Constants;
 import org.skep.api.network.NetworkDriver;
-import org.skep.api.node.SwarmBundles.Drivers;
+import org.skep.daemon.SwarmBundles.Drivers;
 import org.skep.api.volume.VolumeDriver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

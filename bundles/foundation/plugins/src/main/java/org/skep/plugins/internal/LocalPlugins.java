@@ -18,7 +18,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.node.NodeConfig;
-import org.skep.api.node.SwarmBundles.Drivers;
+import org.skep.daemon.SwarmBundles.Drivers;
 import org.skep.daemon.DisabledBundles;
 import org.skep.plugins.BundleChange;
 import org.skep.plugins.BundleInfo;

@@ -20,7 +20,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.node.Departure;
 import org.skep.api.node.NodeConfig;
-import org.skep.api.node.SwarmBundles;
+import org.skep.daemon.SwarmBundles;
 import org.skep.daemon.DisabledBundles;
 import org.skep.plugins.Plugins;
 

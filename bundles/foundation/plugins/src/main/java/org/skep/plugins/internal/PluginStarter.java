@@ -10,7 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.osgi.framework.Bundle;
 import org.skep.api.SkepException;
-import org.skep.api.node.SwarmBundles;
+import org.skep.daemon.SwarmBundles;
 import org.skep.api.util.Backoff;
 import org.skep.api.util.Threads;
 import org.slf4j.Logger;

@@ -7,7 +7,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.api.node.NodeIdentity;
 import org.skep.rpc.CertificateConnections;
 import org.skep.rpc.transport.RpcThreads;

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.protocol.life.LifeGrpc;
 import org.skep.protocol.life.SignRequest;
 import org.skep.protocol.life.SignResponse;

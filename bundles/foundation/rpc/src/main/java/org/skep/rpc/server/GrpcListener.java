@@ -11,7 +11,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.skep.api.SkepException;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.rpc.transport.RpcThreads;
 
 /** A gRPC server on one port, with resource limits that apply to every client. */

@@ -18,7 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.api.node.NodeIdentity;
 import org.skep.protocol.CAGrpc;
 import org.skep.protocol.DispatcherGrpc;

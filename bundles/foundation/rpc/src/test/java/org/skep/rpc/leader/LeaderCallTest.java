@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.protocol.DispatcherGrpc;
 import org.skep.protocol.Service;
 import org.skep.protocol.SessionMessage;

@@ -1,7 +1,7 @@
 package org.skep.rpc.testing;
 
 import java.util.List;
-import org.skep.api.node.KnownManagers;
+import org.skep.daemon.KnownManagers;
 
 /** A list of known managers that the test sets. */
 public final class TestManagers implements KnownManagers {

@@ -1,7 +1,7 @@
 package org.skep.store.generation;
 
 import java.util.List;
-import org.skep.api.node.KnownManagers.Manager;
+import org.skep.daemon.KnownManagers.Manager;
 import org.skep.protocol.generation.SignedGeneration;
 
 /**

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.skep.api.node.Endpoint;
-import org.skep.api.node.KnownManagers;
-import org.skep.api.node.KnownManagers.Manager;
+import org.skep.daemon.Endpoint;
+import org.skep.daemon.KnownManagers;
+import org.skep.daemon.KnownManagers.Manager;
 
 /**
  * Compares the generations of the current and former managers that this node can reach. If a generation supersedes

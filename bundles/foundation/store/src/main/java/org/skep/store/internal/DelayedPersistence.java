@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.skep.api.node.StateCipher;
+import org.skep.daemon.StateCipher;
 import org.skep.api.util.Threads;
 import org.skep.store.Change;
 import org.skep.store.internal.MapDbFile.Key;

@@ -26,7 +26,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.skep.api.SkepException;
 import org.skep.api.node.NodeConfig;
-import org.skep.api.node.StateCipher;
+import org.skep.daemon.StateCipher;
 import org.skep.protocol.Times;
 import org.skep.protocol.store.TransactionEntry;
 import org.skep.protocol.store.TransactionHeader;

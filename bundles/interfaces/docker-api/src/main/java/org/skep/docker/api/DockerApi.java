@@ -17,7 +17,7 @@ import org.skep.api.ErrorKind;
 import org.skep.api.SkepException;
 import org.skep.api.command.StackScope;
 import org.skep.api.network.ContainerNetworks;
-import org.skep.api.node.KnownManagers;
+import org.skep.daemon.KnownManagers;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.runtime.ImagePusher;
 import org.skep.api.runtime.SwarmRegistry;

@@ -25,7 +25,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
-import org.skep.api.node.Daemon;
+import org.skep.daemon.Daemon;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.util.Threads;
 import org.skep.http.HttpServer;

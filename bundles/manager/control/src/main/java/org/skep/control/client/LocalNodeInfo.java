@@ -11,7 +11,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.StackScope;
 import org.skep.api.file.IoReasons;
-import org.skep.api.node.ManagerStart;
+import org.skep.daemon.ManagerStart;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmMembership;
 import org.skep.control.SwarmLifecycle;

@@ -1,7 +1,7 @@
 package org.skep.dispatcher.liveness;
 
 import java.util.concurrent.CompletionStage;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 
 /** Checks whether a host is reachable, even if its daemon is not running. */
 public interface HostProbe {

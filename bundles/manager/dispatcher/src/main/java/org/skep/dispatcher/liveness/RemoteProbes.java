@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.skep.api.SkepException;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.protocol.probe.HostProbeRequest;
 import org.skep.protocol.probe.HostProbeResponse;
 import org.skep.protocol.probe.HostProbesGrpc;

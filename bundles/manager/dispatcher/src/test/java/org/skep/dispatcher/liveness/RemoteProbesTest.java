@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.dispatcher.InProcessDispatcher.TestCaller;
 import org.skep.dispatcher.RemoteSessionFixture;
 import org.skep.protocol.NodeStatus.State;

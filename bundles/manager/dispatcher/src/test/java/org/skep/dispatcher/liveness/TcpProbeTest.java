@@ -7,7 +7,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 
 class TcpProbeTest {
 

@@ -10,7 +10,7 @@ import java.net.UnknownHostException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 
 /** The network interfaces, name resolution and routes of this host. */
 public interface HostNetworkInfo {

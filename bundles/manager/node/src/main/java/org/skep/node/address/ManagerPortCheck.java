@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 
 /** Checks that the ports of a manager are free. */
 public interface ManagerPortCheck {

@@ -3,7 +3,7 @@ package org.skep.node.lifecycle;
 import java.time.Duration;
 import java.util.List;
 import org.skep.api.SkepException;
-import org.skep.api.node.ManagerStart;
+import org.skep.daemon.ManagerStart;
 import org.skep.node.state.AddressConfig;
 import org.skep.node.state.NodeRecord;
 import org.skep.node.state.NodeState;

@@ -5,7 +5,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.skep.api.SkepException;
-import org.skep.api.node.NodeFacts;
+import org.skep.daemon.NodeFacts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

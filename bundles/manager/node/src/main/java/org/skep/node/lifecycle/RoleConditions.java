@@ -8,11 +8,11 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceFactory;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.condition.Condition;
-import org.skep.api.node.KnownManagers;
-import org.skep.api.node.ManagerStart;
-import org.skep.api.node.NodeAddresses;
-import org.skep.api.node.NodeFacts;
-import org.skep.api.node.RoleChangeError;
+import org.skep.daemon.KnownManagers;
+import org.skep.daemon.ManagerStart;
+import org.skep.daemon.NodeAddresses;
+import org.skep.daemon.NodeFacts;
+import org.skep.daemon.RoleChangeError;
 import org.skep.api.node.Roles;
 import org.skep.api.node.SwarmMembership;
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
-import org.skep.api.node.NodeFacts.Facts;
+import org.skep.daemon.NodeFacts.Facts;
 import org.skep.node.address.AddressResolver;
 import org.skep.node.address.ManagerPortCheck;
 import org.skep.node.lifecycle.LocalRoleController;

@@ -12,7 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.protocol.generation.GenerationsGrpc;
 import org.skep.protocol.generation.GenerationsGrpc.GenerationsStub;
 import org.skep.protocol.generation.GetGenerationRequest;

@@ -1,6 +1,6 @@
 package org.skep.node.state;
 
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 
 /**
  * The configured addresses of this node.

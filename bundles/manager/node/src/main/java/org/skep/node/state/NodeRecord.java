@@ -2,9 +2,9 @@ package org.skep.node.state;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.skep.api.node.Endpoint;
-import org.skep.api.node.KnownManagers;
-import org.skep.api.node.ManagerStart;
+import org.skep.daemon.Endpoint;
+import org.skep.daemon.KnownManagers;
+import org.skep.daemon.ManagerStart;
 import org.skep.api.node.SwarmMembership;
 
 /**

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.skep.api.SkepException;
-import org.skep.api.node.Endpoint;
-import org.skep.api.node.KnownManagers.Manager;
-import org.skep.api.node.ManagerStart;
+import org.skep.daemon.Endpoint;
+import org.skep.daemon.KnownManagers.Manager;
+import org.skep.daemon.ManagerStart;
 
 /** Reads and writes a {@link NodeRecord} as indented JSON. */
 final class NodeRecordCodec {

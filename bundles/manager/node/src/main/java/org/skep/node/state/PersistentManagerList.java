@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
-import org.skep.api.node.KnownManagers;
+import org.skep.daemon.KnownManagers;
 
 /** The known managers, stored in the node's record. */
 public final class PersistentManagerList implements KnownManagers {

@@ -8,9 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.skep.api.node.Endpoint;
-import org.skep.api.node.KnownManagers.Manager;
-import org.skep.api.node.ManagerStart;
+import org.skep.daemon.Endpoint;
+import org.skep.daemon.KnownManagers.Manager;
+import org.skep.daemon.ManagerStart;
 
 class NodeRecordCodecTest {
 

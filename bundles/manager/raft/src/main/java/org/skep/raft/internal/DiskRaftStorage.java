@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import org.skep.api.node.StateCipher;
+import org.skep.daemon.StateCipher;
 import org.skep.raft.core.RaftConfiguration;
 import org.skep.raft.core.RaftEntry;
 import org.skep.raft.core.RaftLogPosition;

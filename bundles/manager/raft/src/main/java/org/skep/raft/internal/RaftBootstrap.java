@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
-import org.skep.api.node.ManagerStart;
+import org.skep.daemon.ManagerStart;
 import org.skep.raft.core.RaftConfiguration;
 import org.skep.raft.log.EntryLog;
 import org.skep.raft.log.LogRecord;

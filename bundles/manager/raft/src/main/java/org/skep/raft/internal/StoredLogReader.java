@@ -8,7 +8,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.node.NodeConfig;
-import org.skep.api.node.StateCipher;
+import org.skep.daemon.StateCipher;
 import org.skep.raft.core.RaftSnapshot;
 import org.skep.raft.log.EntryLog;
 import org.skep.raft.log.StoredSnapshot;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.api.file.DurableFile;
-import org.skep.api.node.StateCipher;
+import org.skep.daemon.StateCipher;
 
 /**
  * A manager's durable Raft log: a snapshot, the entries after it, and the term and vote. Each write method returns only

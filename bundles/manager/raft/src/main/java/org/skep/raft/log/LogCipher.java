@@ -5,7 +5,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.skep.api.SkepException;
-import org.skep.api.node.StateCipher;
+import org.skep.daemon.StateCipher;
 
 /**
  * Encrypts log entries and snapshots. The authenticated data binds an entry to the entry's index, term and internal

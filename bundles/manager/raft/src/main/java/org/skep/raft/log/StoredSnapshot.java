@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.skep.api.node.StateCipher;
+import org.skep.daemon.StateCipher;
 
 /** The snapshot of a log that is not open. */
 public record StoredSnapshot(long index, long term, StateCipher.Text content) {

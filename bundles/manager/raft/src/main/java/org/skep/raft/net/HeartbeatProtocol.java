@@ -24,7 +24,7 @@ import org.jgroups.stack.IpAddress;
 import org.jgroups.stack.Protocol;
 import org.jgroups.util.MessageBatch;
 import org.jgroups.util.Tuple;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.raft.core.PeerLiveness;
 import org.skep.raft.core.RaftLogPosition;
 import org.slf4j.Logger;

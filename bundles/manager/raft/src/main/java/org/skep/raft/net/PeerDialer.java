@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jgroups.stack.IpAddress;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

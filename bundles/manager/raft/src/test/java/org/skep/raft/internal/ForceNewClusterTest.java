@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.skep.api.node.ManagerStart;
+import org.skep.daemon.ManagerStart;
 import org.skep.api.testing.TestCipher;
 import org.skep.store.View;
 import org.skep.store.backup.Inventory;

@@ -10,8 +10,8 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.skep.api.node.Endpoint;
-import org.skep.api.node.ManagerStart;
+import org.skep.daemon.Endpoint;
+import org.skep.daemon.ManagerStart;
 
 /** Tests that a stopped manager leaves no threads behind. */
 class RaftShutdownTest {

@@ -18,8 +18,8 @@ import javax.net.ssl.TrustManager;
 import org.jgroups.Version;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.skep.api.node.Endpoint;
-import org.skep.api.node.ManagerStart;
+import org.skep.daemon.Endpoint;
+import org.skep.daemon.ManagerStart;
 import org.skep.api.node.NodeCredentials;
 import org.skep.raft.net.HeartbeatProtocol;
 

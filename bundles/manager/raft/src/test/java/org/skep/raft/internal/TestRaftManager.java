@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jgroups.JChannel;
 import org.jgroups.stack.Protocol;
-import org.skep.api.node.ManagerStart;
+import org.skep.daemon.ManagerStart;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.testing.TestCipher;
 import org.skep.protocol.Annotations;

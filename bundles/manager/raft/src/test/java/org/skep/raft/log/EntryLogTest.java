@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.skep.api.node.StateCipher;
+import org.skep.daemon.StateCipher;
 import org.skep.api.testing.TestCipher;
 import org.skep.raft.LogRepair;
 

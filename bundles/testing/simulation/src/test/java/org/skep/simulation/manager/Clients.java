@@ -27,7 +27,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Role;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
-import org.skep.api.node.ManagerStart;
+import org.skep.daemon.ManagerStart;
 import org.skep.backups.command.BackupSchedule;
 import org.skep.control.access.Principal;
 import org.skep.control.client.ControlClient;

@@ -2,7 +2,7 @@ package org.skep.simulation.manager;
 
 import java.time.Instant;
 import java.util.function.Consumer;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.node.join.RestoredClusterState;
 import org.skep.node.lifecycle.ForcedClusterState;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.skep.api.network.HostRoutes;
 import org.skep.api.network.LanRange;
-import org.skep.api.node.NodeAddresses;
+import org.skep.daemon.NodeAddresses;
 import org.skep.protocol.HostNetworking;
 import org.skep.protocol.JoinedContainer;
 import org.skep.protocol.LanRanges;

@@ -7,7 +7,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.skep.agent.support.RetryingReconciler;
-import org.skep.api.node.SwarmBundles;
+import org.skep.daemon.SwarmBundles;
 import org.skep.protocol.plugin.HostPlugin;
 import org.skep.protocol.plugin.PluginList;
 import org.skep.protocol.plugin.SwarmPlugin;

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.skep.agent.support.ArtifactFetcher;
 import org.skep.api.SkepException;
-import org.skep.api.node.SwarmBundles;
+import org.skep.daemon.SwarmBundles;
 import org.skep.protocol.PluginVersions;
 import org.skep.protocol.plugin.DisabledPlugin;
 import org.skep.protocol.plugin.HostPlugin;

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
-import org.skep.api.node.Endpoint;
-import org.skep.api.node.KnownManagers.Manager;
+import org.skep.daemon.Endpoint;
+import org.skep.daemon.KnownManagers.Manager;
 
 /** Picks a manager at random to spread the load, and skips managers that failed recently. Thread-safe. */
 final class ManagerPicker {

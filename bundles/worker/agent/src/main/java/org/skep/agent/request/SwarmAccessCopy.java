@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
-import org.skep.api.node.ApiCertificates;
+import org.skep.daemon.ApiCertificates;
 import org.skep.protocol.AccessFiles;
 import org.skep.protocol.access.AccessAnswer;
 import org.skep.protocol.access.NodeAccess;

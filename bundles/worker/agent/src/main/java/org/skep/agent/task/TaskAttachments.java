@@ -16,7 +16,7 @@ import org.skep.agent.volume.NodeVolumes;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.network.SwarmNetworks;
-import org.skep.api.node.SwarmBundles.Drivers;
+import org.skep.daemon.SwarmBundles.Drivers;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.RuntimeVolume;
 import org.skep.api.text.FailureText;

@@ -2,7 +2,7 @@ package org.skep.agent.upgrade;
 
 import org.skep.agent.support.ArtifactFetcher;
 import org.skep.api.SkepException;
-import org.skep.api.node.SkepVersions;
+import org.skep.daemon.SkepVersions;
 import org.skep.protocol.session.WorkerSession;
 import org.skep.protocol.upgrade.HostVersion;
 import org.skep.protocol.upgrade.NextVersion;

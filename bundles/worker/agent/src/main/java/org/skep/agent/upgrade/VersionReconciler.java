@@ -3,7 +3,7 @@ package org.skep.agent.upgrade;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import org.skep.agent.support.RetryingReconciler;
-import org.skep.api.node.SkepVersions;
+import org.skep.daemon.SkepVersions;
 import org.skep.protocol.session.WorkerSession;
 import org.skep.protocol.upgrade.HostVersion;
 import org.skep.protocol.upgrade.NextVersion;

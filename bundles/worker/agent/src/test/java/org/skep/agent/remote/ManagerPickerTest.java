@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.skep.api.node.Endpoint;
-import org.skep.api.node.KnownManagers.Manager;
+import org.skep.daemon.Endpoint;
+import org.skep.daemon.KnownManagers.Manager;
 
 class ManagerPickerTest {
 

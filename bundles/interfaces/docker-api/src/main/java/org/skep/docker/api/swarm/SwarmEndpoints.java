@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.api.node.Endpoint;
+import org.skep.daemon.Endpoint;
 import org.skep.control.Clusters;
 import org.skep.control.Control;
 import org.skep.control.SwarmLifecycle;

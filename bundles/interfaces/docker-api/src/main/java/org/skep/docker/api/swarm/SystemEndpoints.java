@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.skep.api.SkepException;
-import org.skep.api.node.KnownManagers;
+import org.skep.daemon.KnownManagers;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
 import org.skep.control.SwarmLifecycle;

@@ -15,7 +15,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.node.NodeConfig;
-import org.skep.api.node.SwarmBundles;
+import org.skep.daemon.SwarmBundles;
 import org.skep.api.stack.StackSource;
 import org.skep.api.swarm.PluginUsage;
 import org.skep.control.plugin.PluginService;

@@ -13,7 +13,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
-import org.skep.api.node.ApiCertificates;
+import org.skep.daemon.ApiCertificates;
 import org.skep.control.access.UserRules;
 import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;

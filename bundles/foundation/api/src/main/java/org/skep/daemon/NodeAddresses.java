@@ -1,4 +1,4 @@
-package org.skep.api.node;
+package org.skep.daemon;
 
 /**
  * The addresses of this node. This service is available while the node is in a swarm, and is registered again when an

@@ -1,4 +1,4 @@
-package org.skep.api.node;
+package org.skep.daemon;
 
 /**
  * The error that blocks this node's promotion or demotion. This service is registered while the error lasts, and the

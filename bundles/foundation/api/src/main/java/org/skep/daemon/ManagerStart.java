@@ -1,6 +1,6 @@
-package org.skep.api.node;
+package org.skep.daemon;
 
-/** The bootstrap mode of this manager. This service is registered together with the condition {@link Roles#MANAGER}. */
+/** The bootstrap mode of this manager. This service is registered together with the condition {@code Roles#MANAGER}. */
 public enum ManagerStart {
 
     /** Create a new swarm ({@code swarm init}), with this node as its only manager and no existing state. */

@@ -1,4 +1,4 @@
-package org.skep.api.node;
+package org.skep.daemon;
 
 /**
  * A session update listener, which receives this node's role and certificate status from the managers. This service is

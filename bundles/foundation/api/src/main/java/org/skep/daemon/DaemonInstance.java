@@ -1,4 +1,4 @@
-package org.skep.api.node;
+package org.skep.daemon;
 
 /**
  * Identifies this run of the daemon. The launcher registers this service. Two daemons that use copies of one state

@@ -1,4 +1,4 @@
-package org.skep.api.node;
+package org.skep.daemon;
 
 /** Controls the daemon process. The launcher registers this service. */
 public interface Daemon {

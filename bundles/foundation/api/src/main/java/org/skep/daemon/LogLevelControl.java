@@ -1,4 +1,6 @@
-package org.skep.api.node;
+package org.skep.daemon;
+
+import org.skep.api.node.NodeConfig;
 
 /** Changes the level of the daemon's log until the next start. The launcher registers this service. */
 public interface LogLevelControl {

@@ -1,4 +1,4 @@
-package org.skep.api.node;
+package org.skep.daemon;
 
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package org.skep.api.node;
+package org.skep.daemon;
 
 /**
  * The setting {@code reboot-command} of this host. The launcher registers the setting as a service.
