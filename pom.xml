@@ -22,6 +22,8 @@
     <module>bundles/foundation/rpc</module>
     <module>bundles/foundation/pki</module>
     <module>bundles/foundation/store</module>
+    <module>bundles/foundation/rules</module>
+    <module>bundles/foundation/backup-file</module>
     <module>bundles/foundation/files</module>
     <module>bundles/foundation/template</module>
     <module>bundles/foundation/http</module>
@@ -311,6 +313,16 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.backup.file</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.rules</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

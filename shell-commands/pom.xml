@@ -68,6 +68,10 @@
       <artifactId>org.skep.images</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.backup.file</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -70,6 +70,14 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
+      <artifactId>org.skep.rules</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.backup.file</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
       <artifactId>org.skep.api</artifactId>
       <type>test-jar</type>
     </dependency>

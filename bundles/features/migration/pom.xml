@@ -30,6 +30,10 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
+      <artifactId>org.skep.rules</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
       <artifactId>org.skep.shell.commands</artifactId>
       <type>test-jar</type>
     </dependency>

@@ -57,6 +57,10 @@
       <artifactId>org.skep.docker.json</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.rules</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -38,6 +38,10 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
+      <artifactId>org.skep.rules</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
       <artifactId>org.skep.api</artifactId>
       <type>test-jar</type>
     </dependency>

@@ -24,5 +24,9 @@
       <groupId>org.skep</groupId>
       <artifactId>org.skep.api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.rules</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -33,6 +33,14 @@
       <artifactId>org.skep.grpc</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.rules</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.backup.file</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.cronutils</groupId>
       <artifactId>cron-utils</artifactId>
     </dependency>

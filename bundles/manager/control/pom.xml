@@ -50,6 +50,10 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
+      <artifactId>org.skep.rules</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
       <artifactId>org.skep.control.api</artifactId>
       <type>test-jar</type>
     </dependency>

@@ -41,6 +41,10 @@
       <artifactId>org.skep.http</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.rules</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

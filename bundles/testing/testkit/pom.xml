@@ -48,6 +48,10 @@
       <groupId>org.skep</groupId>
       <artifactId>org.skep.allocator</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.rules</artifactId>
+    </dependency>
     <!-- The bundles expect the framework to provide these libraries -->
     <dependency>
       <groupId>org.slf4j</groupId>

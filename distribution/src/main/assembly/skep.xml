@@ -139,6 +139,8 @@
         <include>org.skep:org.skep.http</include>
         <include>org.skep:org.skep.docker.json</include>
         <include>org.skep:org.skep.store</include>
+        <include>org.skep:org.skep.rules</include>
+        <include>org.skep:org.skep.backup.file</include>
         <include>org.skep:org.skep.raft</include>
         <include>org.skep:org.skep.rpc</include>
         <include>org.skep:org.skep.files</include>

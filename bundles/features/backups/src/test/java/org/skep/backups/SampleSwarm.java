@@ -12,7 +12,7 @@ import org.skep.protocol.TaskSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.store.ObjectChange;
-import org.skep.store.backup.Backup;
+import org.skep.backup.file.Backup;
 
 /** Builds the objects of a swarm, and a backup of that swarm. */
 public final class SampleSwarm {

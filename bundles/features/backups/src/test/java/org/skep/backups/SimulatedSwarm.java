@@ -78,10 +78,10 @@ import org.skep.stacks.BackupOperations;
 import org.skep.stacks.ReleaseReconciler;
 import org.skep.stacks.StackOperations;
 import org.skep.store.View;
-import org.skep.store.backup.Backup;
+import org.skep.backup.file.Backup;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.VolumeUse;
 import org.skep.volumes.backup.BackupReconciler;
 import org.skep.volumes.backup.VolumeBackupOperations;
 

@@ -27,13 +27,13 @@ import org.skep.protocol.upgrade.UpgradeOrder;
 import org.skep.store.Consensus;
 import org.skep.store.Quorum;
 import org.skep.store.View;
-import org.skep.store.placement.DrainReplacement;
-import org.skep.store.placement.Replacement;
-import org.skep.store.placement.ReplacementCheck;
-import org.skep.store.placement.Verdict;
-import org.skep.store.volume.DrainRules;
-import org.skep.store.volume.VolumeLease;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.placement.DrainReplacement;
+import org.skep.rules.placement.Replacement;
+import org.skep.rules.placement.ReplacementCheck;
+import org.skep.rules.placement.Verdict;
+import org.skep.rules.volume.DrainRules;
+import org.skep.rules.volume.VolumeLease;
+import org.skep.rules.volume.VolumeUse;
 
 /** Finds what the reboot of one node must wait for. Each method returns a clause for users, or empty. */
 record NodeReadiness(View view, Consensus.Status raft, Node node, Instant now) {

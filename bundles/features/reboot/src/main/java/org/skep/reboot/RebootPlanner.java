@@ -19,7 +19,7 @@ import org.skep.shell.commands.listing.NaturalOrder;
 import org.skep.store.Consensus;
 import org.skep.store.Quorum;
 import org.skep.store.View;
-import org.skep.store.placement.DrainPlan;
+import org.skep.rules.placement.DrainPlan;
 
 /** Selects and orders the nodes of a reboot, and describes the plan. */
 record RebootPlanner(View view, Consensus.Status raft, NodeQueries queries) {

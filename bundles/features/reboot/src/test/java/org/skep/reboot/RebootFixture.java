@@ -53,7 +53,7 @@ import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.scheduler.Scheduler;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.VolumeUse;
 import org.skep.testkit.FakeNodeQueries;
 
 /** The leader's real orchestrator and scheduler with the reboot controller, on simulated nodes and a manual clock. */

@@ -9,7 +9,7 @@ import org.skep.protocol.NodeRole;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.store.backup.Inventory;
+import org.skep.store.inventory.Inventory;
 import org.skep.store.testing.TestStore;
 
 class CapacityTest {

@@ -24,7 +24,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Version;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.store.ObjectChange;
-import org.skep.store.backup.Inventory;
+import org.skep.store.inventory.Inventory;
 
 /** Fails if an object needs more heap than its estimate, for example after a field or an index was added. */
 class HeapCostTest {

@@ -23,7 +23,7 @@ import org.skep.protocol.Node;
 import org.skep.store.TableIndex;
 import org.skep.store.Transaction;
 import org.skep.store.View;
-import org.skep.store.VxlanIds;
+import org.skep.rules.VxlanIds;
 
 /** Sets the driver state of networks, and allocates a subnet and a VXLAN ID (VNI) to overlay networks. */
 final class NetworkAllocator implements PendingAllocations.ObjectAllocator {

@@ -16,7 +16,7 @@ import org.skep.protocol.PortConfig.PublishMode;
 import org.skep.protocol.Service;
 import org.skep.protocol.placement.PublishedPorts;
 import org.skep.protocol.placement.PublishedPorts.Port;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 

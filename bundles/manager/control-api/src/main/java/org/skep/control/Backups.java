@@ -14,8 +14,8 @@ import org.skep.protocol.revision.Requester;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.store.ObjectChange.ObjectCase;
-import org.skep.store.backup.Backup;
-import org.skep.store.backup.Inventory;
+import org.skep.backup.file.Backup;
+import org.skep.store.inventory.Inventory;
 
 /** Creates and restores backups of the swarm. */
 public record Backups(LeaderStub api, InstantSource clock) {

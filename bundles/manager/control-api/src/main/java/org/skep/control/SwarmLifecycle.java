@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.skep.daemon.Endpoint;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.NodeSpec;
-import org.skep.store.backup.Backup;
+import org.skep.backup.file.Backup;
 
 /** Manages this node's swarm membership. Available on every node, including a node that is not in a swarm. */
 public interface SwarmLifecycle {

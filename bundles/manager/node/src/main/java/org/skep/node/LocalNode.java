@@ -38,7 +38,7 @@ import org.skep.store.Consensus;
 import org.skep.store.Proposer;
 import org.skep.store.Store;
 import org.skep.store.StoredLog;
-import org.skep.store.backup.Backup;
+import org.skep.backup.file.Backup;
 
 /**
  * Implements {@link SwarmLifecycle} for this node. It resumes the node's roles when the daemon starts, and initializes,

@@ -26,9 +26,9 @@ import org.skep.protocol.Version;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.upgrade.Upgrade;
-import org.skep.store.Revisions;
+import org.skep.rules.Revisions;
 import org.skep.store.View;
-import org.skep.store.backup.Backup;
+import org.skep.backup.file.Backup;
 
 /** Restores a swarm from a backup with a manager, a worker and a service that has an outdated task. */
 class NodeRestoreTest extends LocalNodeFixture {

@@ -36,8 +36,8 @@ import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.store.SnapshotHeader;
 import org.skep.rpc.UnaryResponse;
 import org.skep.store.StateMachine;
-import org.skep.store.backup.BackupFile;
-import org.skep.store.backup.Passphrase;
+import org.skep.backup.file.BackupFile;
+import org.skep.backup.file.Passphrase;
 import org.skep.store.generation.Generation;
 
 /** A manager steps down for a later generation, and keeps its state. */

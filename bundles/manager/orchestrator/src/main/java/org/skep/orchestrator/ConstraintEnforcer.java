@@ -19,7 +19,7 @@ import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.placement.StockEngine;
 import org.skep.store.Change;
 import org.skep.store.Kind;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.skep.protocol.Task;
 import org.skep.store.View;
-import org.skep.store.placement.FilterRejections;
-import org.skep.store.placement.TaskRequirements;
-import org.skep.store.volume.DrainRules;
+import org.skep.rules.placement.FilterRejections;
+import org.skep.rules.placement.TaskRequirements;
+import org.skep.rules.volume.DrainRules;
 
 /** The pending tasks of one group, and the reason why they cannot be scheduled. */
 final class PendingGroup {

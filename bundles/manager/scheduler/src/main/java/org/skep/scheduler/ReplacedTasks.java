@@ -7,8 +7,8 @@ import org.skep.protocol.Task;
 import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.store.View;
-import org.skep.store.placement.PlacementNode;
-import org.skep.store.placement.TaskRequirements;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.placement.TaskRequirements;
 
 /**
  * Finds the old tasks that pending tasks replace: tasks with an older spec, and tasks that the constraint enforcer

@@ -15,8 +15,8 @@ import org.skep.store.Store;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
-import org.skep.store.placement.PlacementNode;
-import org.skep.store.volume.DrainRules;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.volume.DrainRules;
 
 /** Collects the decisions of one scheduling pass and commits them. */
 final class SchedulingDecisions {

@@ -3,7 +3,7 @@ package org.skep.scheduler;
 import com.google.protobuf.Message;
 import org.skep.protocol.Task;
 import org.skep.protocol.placement.HostPortRanges;
-import org.skep.store.placement.SpecKey;
+import org.skep.rules.placement.SpecKey;
 
 /**
  * Identifies tasks with the same scheduling requirements: the tasks of one spec version of a service, or tasks without

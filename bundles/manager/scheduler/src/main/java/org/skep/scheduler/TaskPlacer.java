@@ -18,11 +18,11 @@ import org.skep.scheduler.strategy.StrategyAdapter;
 import org.skep.scheduler.strategy.StrategyException;
 import org.skep.scheduler.strategy.StrategyRegistry;
 import org.skep.store.View;
-import org.skep.store.placement.FilterRejections;
-import org.skep.store.placement.NodeFilter;
-import org.skep.store.placement.PlacementNode;
-import org.skep.store.placement.TaskRequirements;
-import org.skep.store.volume.DrainRules;
+import org.skep.rules.placement.FilterRejections;
+import org.skep.rules.placement.NodeFilter;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.placement.TaskRequirements;
+import org.skep.rules.volume.DrainRules;
 
 /** Creates the node selector for a task group, and explains why no node is suitable. */
 final class TaskPlacer {

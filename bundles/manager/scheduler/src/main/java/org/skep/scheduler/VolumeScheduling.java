@@ -22,10 +22,10 @@ import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Loop.Timer;
 import org.skep.store.loop.Timers;
-import org.skep.store.placement.PlacementNode;
-import org.skep.store.placement.TaskRequirements;
-import org.skep.store.volume.Sources;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.placement.TaskRequirements;
+import org.skep.rules.volume.Sources;
+import org.skep.rules.volume.VolumeUse;
 
 /** The scheduler's work for tasks with volumes or bind mounts. */
 final class VolumeScheduling {

@@ -28,7 +28,7 @@ import org.skep.store.Kind;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.loop.StoreLoop;
-import org.skep.store.placement.PlacementNode;
+import org.skep.rules.placement.PlacementNode;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
 

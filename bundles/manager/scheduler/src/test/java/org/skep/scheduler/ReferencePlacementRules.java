@@ -12,7 +12,7 @@ import org.skep.protocol.placement.Constraint;
 import org.skep.protocol.placement.PublishedPorts;
 import org.skep.protocol.placement.PublishedPorts.HostPort;
 import org.skep.store.View;
-import org.skep.store.placement.PlacementNode;
+import org.skep.rules.placement.PlacementNode;
 
 /** A simple, slow reference implementation of the placement rules, computed directly from the store. */
 final class ReferencePlacementRules {

@@ -29,9 +29,9 @@ import org.skep.scheduler.selection.NodeScorer;
 import org.skep.scheduler.strategy.StrategyAdapter;
 import org.skep.scheduler.strategy.StrategyRegistry;
 import org.skep.store.View;
-import org.skep.store.placement.NodeFilter;
-import org.skep.store.placement.PlacementNode;
-import org.skep.store.placement.TaskRequirements;
+import org.skep.rules.placement.NodeFilter;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.placement.TaskRequirements;
 
 /** Checks invariants of the scheduler under random sequences of changes. */
 @Tag("seeded")

@@ -37,8 +37,8 @@ import org.skep.protocol.volume.VolumeLock;
 import org.skep.protocol.volume.VolumeMove;
 import org.skep.scheduler.volume.DrainMoves;
 import org.skep.store.Kind;
-import org.skep.store.volume.MountKind;
-import org.skep.store.volume.Sources;
+import org.skep.rules.volume.MountKind;
+import org.skep.rules.volume.Sources;
 
 /** Tests that tasks go to their data, and that a drain queues moves. Node b has the fewest tasks throughout. */
 class VolumeSchedulingTest extends SchedulerFixture {

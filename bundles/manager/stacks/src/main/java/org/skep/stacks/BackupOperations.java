@@ -23,14 +23,14 @@ import org.skep.protocol.extension.PluginResources;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.stack.StackChange;
-import org.skep.store.Revisions;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.Revisions;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
-import org.skep.store.backup.Inventory;
-import org.skep.store.volume.SourceRecords;
-import org.skep.store.volume.UnverifiedVolumes;
-import org.skep.store.volume.VolumeLease;
+import org.skep.store.inventory.Inventory;
+import org.skep.rules.volume.SourceRecords;
+import org.skep.rules.volume.UnverifiedVolumes;
+import org.skep.rules.volume.VolumeLease;
 
 /** Exports the cluster state for backups and restores objects from a backup. */
 @Component

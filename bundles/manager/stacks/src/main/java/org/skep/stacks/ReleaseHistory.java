@@ -16,8 +16,8 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.control.StackRevision;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease.Result;
-import org.skep.store.Revisions;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.Revisions;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.View;
 
 /** The revisions of a stack that has at least one revision. */

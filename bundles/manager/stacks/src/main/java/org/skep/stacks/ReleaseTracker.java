@@ -24,10 +24,10 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.revision.ReleaseRecord;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.View;
-import org.skep.store.volume.DrainRules;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.DrainRules;
+import org.skep.rules.volume.VolumeUse;
 
 /** Decides the result of one release from the services that the release has changed. Not thread-safe. */
 final class ReleaseTracker {

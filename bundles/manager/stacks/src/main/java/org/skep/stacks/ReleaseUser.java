@@ -11,7 +11,7 @@ import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.RollbackStackRequest;
 import org.skep.protocol.revision.ReleaseRecord;
 import org.skep.protocol.revision.Revision;
-import org.skep.store.Revisions;
+import org.skep.rules.Revisions;
 import org.skep.store.View;
 
 /** Stores the user of a release, and gives the automatic rollback the rights that this user has by then. */

@@ -27,10 +27,10 @@ import org.skep.protocol.stack.StackSpec;
 import org.skep.stacks.ReleaseTracker.Verdict;
 import org.skep.stacks.ReleaseUndo.LaterUpdates;
 import org.skep.stacks.StackObjects.Key;
-import org.skep.store.JobVersions;
-import org.skep.store.Revisions;
-import org.skep.store.SpecsInUse;
-import org.skep.store.StartOrder;
+import org.skep.rules.JobVersions;
+import org.skep.rules.Revisions;
+import org.skep.rules.SpecsInUse;
+import org.skep.rules.StartOrder;
 import org.skep.store.Transaction;
 
 /** Records a release of a stack within one transaction. Create the writer before the stack's objects change. */

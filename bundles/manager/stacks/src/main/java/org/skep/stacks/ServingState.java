@@ -12,7 +12,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.placement.PublishedPorts;
 import org.skep.stacks.StackObjects.Key;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.View;
 
 /**

@@ -55,10 +55,10 @@ import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.volume.RelocatePolicy;
-import org.skep.store.JobVersions;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.JobVersions;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.Transaction;
-import org.skep.store.placement.ServiceReplacement;
+import org.skep.rules.placement.ServiceReplacement;
 
 /** Creates and updates the objects of a stack within one transaction. */
 public final class StackDeployment {

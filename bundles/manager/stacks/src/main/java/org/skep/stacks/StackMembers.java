@@ -13,7 +13,7 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Service;
 import org.skep.protocol.Volume;
-import org.skep.store.Dependents;
+import org.skep.rules.Dependents;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
 

@@ -50,8 +50,8 @@ import org.skep.stacks.ReleaseUndo.LaterUpdates;
 import org.skep.stacks.StackDeployment.Mode;
 import org.skep.stacks.StackObjects.Key;
 import org.skep.store.HeapCost;
-import org.skep.store.Revisions;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.Revisions;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 

@@ -25,7 +25,7 @@ import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.stacks.StackObjects.Key;
 import org.skep.store.Kind;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 

@@ -34,10 +34,10 @@ import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.stacks.ReleaseUndo.LaterUpdates;
-import org.skep.store.Revisions;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.Revisions;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.Transaction;
-import org.skep.store.volume.VolumeLease;
+import org.skep.rules.volume.VolumeLease;
 
 /**
  * Returns the services of a stack to a backup. The same transaction makes the volumes wait for their data, so that no

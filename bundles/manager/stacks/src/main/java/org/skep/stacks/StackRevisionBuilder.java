@@ -18,7 +18,7 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackSpec;
-import org.skep.store.Revisions;
+import org.skep.rules.Revisions;
 
 /** Builds the revision of a partial deploy or a rollback, which leaves some of the stack's services unchanged. */
 public record StackRevisionBuilder(StackMembers members) {

@@ -33,7 +33,7 @@ import org.skep.protocol.control.RestoreObjectsRequest;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.Kind;
-import org.skep.store.backup.Inventory;
+import org.skep.store.inventory.Inventory;
 
 /** Tests the restore of a service with its network and its secret. */
 class BackupOperationsTest {

@@ -21,9 +21,9 @@ import org.skep.simulation.host.Data;
 import org.skep.simulation.host.DataObserver;
 import org.skep.simulation.host.Host;
 import org.skep.simulation.manager.Clients;
-import org.skep.store.placement.DataTable;
-import org.skep.store.volume.Sources;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.placement.DataTable;
+import org.skep.rules.volume.Sources;
+import org.skep.rules.volume.VolumeUse;
 
 /** One generated run, in which the data table is the oracle for what each replacement finds in its mounts. */
 final class DataTableRun implements DataObserver {

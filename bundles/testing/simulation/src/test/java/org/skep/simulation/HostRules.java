@@ -9,7 +9,7 @@ import org.skep.protocol.Resources;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.simulation.host.Host;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.VolumeUse;
 
 /** Decides from the hosts themselves where a task can run, without the scheduler's code. */
 record HostRules(World world) {

@@ -13,7 +13,7 @@ import org.skep.protocol.ServiceDependency;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.manager.Clients;
 import org.skep.stacks.StackMembers;
-import org.skep.store.Revisions;
+import org.skep.rules.Revisions;
 
 /** Fixed examples of the rule that a job has completed only if its current version has run. */
 class JobVersionTest {

@@ -14,8 +14,8 @@ import org.skep.protocol.revision.Revision;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Host;
 import org.skep.simulation.manager.Clients;
-import org.skep.store.Revisions;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.Revisions;
+import org.skep.rules.SpecsInUse;
 
 /** Runs one command on a swarm at rest, and compares what works before and after the command. */
 final class Operation {

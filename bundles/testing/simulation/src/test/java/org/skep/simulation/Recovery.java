@@ -12,7 +12,7 @@ import org.skep.protocol.TaskSpec;
 import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Host;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.VolumeUse;
 
 /** Checks that each service that has worked has all possible replicas again after the faults have ended. */
 record Recovery(World world) {

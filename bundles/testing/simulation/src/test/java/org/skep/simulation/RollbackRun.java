@@ -12,7 +12,7 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.simulation.manager.Clients;
-import org.skep.store.Revisions;
+import org.skep.rules.Revisions;
 
 /** One generated run of releases and rollbacks. Only what the hosts have run determines the expected target. */
 final class RollbackRun {

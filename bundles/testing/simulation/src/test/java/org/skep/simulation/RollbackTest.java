@@ -13,8 +13,8 @@ import org.skep.protocol.revision.StackRelease;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.manager.Clients;
 import org.skep.stacks.StackMembers;
-import org.skep.store.Revisions;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.Revisions;
+import org.skep.rules.SpecsInUse;
 
 /** Fixed examples of the rules of rollbacks. */
 class RollbackTest {

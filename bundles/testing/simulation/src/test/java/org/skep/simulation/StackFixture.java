@@ -10,8 +10,8 @@ import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.protocol.volume.DataRow;
 import org.skep.simulation.host.Host;
 import org.skep.simulation.manager.Clients;
-import org.skep.store.placement.DataTable;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.placement.DataTable;
+import org.skep.rules.volume.VolumeUse;
 
 /** Deploys the stack {@code app} on simulated hosts, for fixed examples of the rules for data. */
 abstract class StackFixture {

@@ -20,7 +20,7 @@ import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Host;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
-import org.skep.store.migration.StateMigration;
+import org.skep.rules.migration.StateMigration;
 
 /** A new leader takes over the state of version 0.6.0, which has no records of host paths. */
 class StateMigrationTest extends StackFixture {

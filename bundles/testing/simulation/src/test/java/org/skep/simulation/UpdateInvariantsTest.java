@@ -16,7 +16,7 @@ import org.skep.api.SkepException;
 import org.skep.protocol.UpdateStatus;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.manager.Clients;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 
 /** Checks the availability during rolling updates at every moment, with slow starts, elections and a failing store. */
 @Tag("seeded")

@@ -2,7 +2,7 @@ package org.skep.shell.commands.feature;
 
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
-import org.skep.store.backup.Backup;
+import org.skep.backup.file.Backup;
 
 /** Runs {@code swarm restore} for backup targets. */
 public interface TargetRestores {

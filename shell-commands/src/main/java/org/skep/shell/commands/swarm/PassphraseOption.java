@@ -4,7 +4,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.command.StandardInput;
 import org.skep.shell.commands.TextFile;
-import org.skep.store.backup.Passphrase;
+import org.skep.backup.file.Passphrase;
 import picocli.CommandLine.Option;
 
 /** Mixin for {@code --passphrase-file}. A backup's passphrase is never accepted as an argument. */

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.daemon.Endpoint;
 import org.skep.control.SwarmLifecycle;
-import org.skep.store.backup.Backup;
+import org.skep.backup.file.Backup;
 
 /** A fake swarm membership. By default, the node is the first manager. */
 public final class FakeSwarm implements SwarmLifecycle {

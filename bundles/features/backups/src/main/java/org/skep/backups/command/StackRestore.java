@@ -51,7 +51,7 @@ import org.skep.shell.commands.stack.StackChanges;
 import org.skep.shell.feature.Features;
 import org.skep.stacks.StackMembers;
 import org.skep.store.View;
-import org.skep.store.backup.Backup;
+import org.skep.backup.file.Backup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

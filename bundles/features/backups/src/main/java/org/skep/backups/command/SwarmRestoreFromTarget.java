@@ -37,7 +37,7 @@ import org.skep.shell.commands.feature.TargetAccessOptions;
 import org.skep.shell.commands.feature.TargetRestoreOptions;
 import org.skep.shell.commands.feature.TargetRestores;
 import org.skep.stacks.StackMembers;
-import org.skep.store.backup.Backup;
+import org.skep.backup.file.Backup;
 import org.skep.volumes.restic.TargetSyntax;
 
 /** {@code swarm restore --repository}. */

@@ -11,7 +11,7 @@ import org.skep.api.swarm.Swarm;
 import org.skep.control.server.ManagerStore;
 import org.skep.protocol.value.ByteSize;
 import org.skep.store.View;
-import org.skep.store.backup.BackupFile;
+import org.skep.backup.file.BackupFile;
 
 /** Reports a state that is too large for a backup, and the data that the {@link LossReport} finds in no usable backup. */
 @Component

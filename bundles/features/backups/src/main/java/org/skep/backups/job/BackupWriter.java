@@ -35,8 +35,8 @@ import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeSnapshot;
-import org.skep.store.backup.Backup;
-import org.skep.store.backup.Inventory;
+import org.skep.backup.file.Backup;
+import org.skep.store.inventory.Inventory;
 
 /**
  * Saves one backup of the swarm. The state is read first, so that it cannot record a migration that the saved data

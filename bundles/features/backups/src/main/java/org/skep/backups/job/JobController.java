@@ -33,7 +33,7 @@ import org.skep.control.server.volume.BackupTargets;
 import org.skep.images.ImageBackups;
 import org.skep.shell.feature.Features;
 import org.skep.store.View;
-import org.skep.store.backup.Backup;
+import org.skep.backup.file.Backup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -18,7 +18,7 @@ import org.skep.protocol.extension.PluginValues;
 import org.skep.protocol.store.ChangeAction;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.store.View;
-import org.skep.store.backup.Backup;
+import org.skep.backup.file.Backup;
 
 /**
  * The state in a backup. The state's only {@link SavedState} and its {@link SavedVolume}s describe the backup itself.

@@ -22,9 +22,9 @@ import org.skep.protocol.DeletionRules;
 import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.protocol.volume.VolumeSnapshot;
-import org.skep.store.backup.Backup;
-import org.skep.store.backup.BackupFile;
-import org.skep.store.backup.Passphrase;
+import org.skep.backup.file.Backup;
+import org.skep.backup.file.BackupFile;
+import org.skep.backup.file.Passphrase;
 import org.skep.volumes.restic.ResticRepository;
 import org.skep.volumes.restic.TargetPassword;
 

@@ -13,8 +13,8 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.placement.Constraint;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.store.View;
-import org.skep.store.volume.VolumeIndexes;
-import org.skep.store.volume.VolumeLease;
+import org.skep.rules.volume.VolumeIndexes;
+import org.skep.rules.volume.VolumeLease;
 
 /** A volume that waits for a snapshot. */
 public record PendingVolume(Volume volume) {

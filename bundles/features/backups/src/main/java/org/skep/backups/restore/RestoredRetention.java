@@ -14,7 +14,7 @@ import org.skep.protocol.DeletionRules;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.volume.VolumeSnapshot;
-import org.skep.store.backup.Inventory;
+import org.skep.store.inventory.Inventory;
 
 /**
  * A backup whose retention rules keep at least as much as those of the swarm's newest backup.

@@ -37,8 +37,8 @@ import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.protocol.volume.SwarmRestoreMode;
 import org.skep.stacks.StackMembers;
 import org.skep.store.View;
-import org.skep.store.backup.Backup;
-import org.skep.store.backup.Inventory;
+import org.skep.backup.file.Backup;
+import org.skep.store.inventory.Inventory;
 
 /** Converts a backup to the state from which a restore starts. */
 public record RestoredState(BackupContent backup) {

@@ -14,7 +14,7 @@ import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.Topic;
 import org.skep.control.server.ManagerStore;
 import org.skep.protocol.Volume;
-import org.skep.store.volume.VolumeIndexes;
+import org.skep.rules.volume.VolumeIndexes;
 
 /** Returns a restored service to the usual placement once the service runs on its data. */
 @Component

@@ -23,9 +23,9 @@ import org.skep.protocol.revision.Revision;
 import org.skep.protocol.store.ChangeAction;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.stacks.StackMembers;
-import org.skep.store.Revisions;
+import org.skep.rules.Revisions;
 import org.skep.store.View;
-import org.skep.store.backup.Inventory;
+import org.skep.store.inventory.Inventory;
 
 /**
  * The updates in a backup that had not finished. The old tasks served the requests then. A restore has no old tasks, so

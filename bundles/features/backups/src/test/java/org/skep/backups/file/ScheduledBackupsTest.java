@@ -26,8 +26,8 @@ import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.ObjectList;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.volume.SwarmRestoreMode;
-import org.skep.store.backup.BackupFile;
-import org.skep.store.backup.Passphrase;
+import org.skep.backup.file.BackupFile;
+import org.skep.backup.file.Passphrase;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
 

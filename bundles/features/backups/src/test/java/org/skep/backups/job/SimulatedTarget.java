@@ -29,7 +29,7 @@ import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.protocol.volume.VolumeSnapshotList;
-import org.skep.store.backup.Backup;
+import org.skep.backup.file.Backup;
 
 /** A backup target in memory, to which the real {@link BackupWriter} saves a {@link SimulatedSwarm}. */
 public final class SimulatedTarget extends Target {

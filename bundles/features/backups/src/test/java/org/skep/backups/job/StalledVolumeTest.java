@@ -31,7 +31,7 @@ import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeSnapshot;
-import org.skep.store.backup.Backup;
+import org.skep.backup.file.Backup;
 
 /** Backs up a swarm whose first volume hangs in its before command. */
 class StalledVolumeTest {

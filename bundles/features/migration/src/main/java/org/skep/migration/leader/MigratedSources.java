@@ -9,8 +9,8 @@ import org.skep.protocol.control.MigratedTask;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
-import org.skep.store.volume.SourceRecords;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.SourceRecords;
+import org.skep.rules.volume.VolumeUse;
 
 /** Records the nodes of swarm mode's tasks in their volumes and host paths, and removes the records of paths again. */
 record MigratedSources(Transaction tx) {

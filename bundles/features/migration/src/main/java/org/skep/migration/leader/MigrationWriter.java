@@ -45,9 +45,9 @@ import org.skep.stacks.StackMembers;
 import org.skep.stacks.StackRevisionBuilder;
 import org.skep.stacks.StackValidator;
 import org.skep.store.Kind;
-import org.skep.store.Revisions;
+import org.skep.rules.Revisions;
 import org.skep.store.Transaction;
-import org.skep.store.volume.VolumeLease;
+import org.skep.rules.volume.VolumeLease;
 
 /** Applies one {@link MigrationWrite}. A dry run executes the same code, and collects the errors. */
 final class MigrationWriter {

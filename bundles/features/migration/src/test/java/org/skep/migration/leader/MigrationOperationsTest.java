@@ -46,9 +46,9 @@ import org.skep.protocol.volume.VolumeLocation;
 import org.skep.stacks.MigratedSpecs;
 import org.skep.stacks.StackOperations;
 import org.skep.store.View;
-import org.skep.store.volume.DataNode;
-import org.skep.store.volume.SourceGroup;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.DataNode;
+import org.skep.rules.volume.SourceGroup;
+import org.skep.rules.volume.VolumeUse;
 
 /** Tests the leader's part of a migration, and a deploy of the Compose file afterwards. */
 class MigrationOperationsTest {

@@ -17,7 +17,7 @@ import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.VolumeBackupStepResult;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.View;
-import org.skep.store.volume.DrainRules;
+import org.skep.rules.volume.DrainRules;
 
 /** Selects and checks the node that runs restic. */
 record BackupNodes(View view) {

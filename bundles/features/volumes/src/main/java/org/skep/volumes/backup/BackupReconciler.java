@@ -45,7 +45,7 @@ import org.skep.store.loop.Loops;
 import org.skep.store.loop.Reconciler;
 import org.skep.store.loop.StoreLoop;
 import org.skep.store.loop.Timers;
-import org.skep.store.volume.VolumeLease;
+import org.skep.rules.volume.VolumeLease;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

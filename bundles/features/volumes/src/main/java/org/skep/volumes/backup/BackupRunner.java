@@ -44,8 +44,8 @@ import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.store.Store;
-import org.skep.store.volume.VolumeLease;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.VolumeLease;
+import org.skep.rules.volume.VolumeUse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

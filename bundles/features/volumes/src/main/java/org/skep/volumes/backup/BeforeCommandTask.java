@@ -16,7 +16,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.BackupSetting;
 import org.skep.store.View;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.VolumeUse;
 
 /** Selects the task in which the {@code before} command of a backup runs. */
 record BeforeCommandTask(View view) {

@@ -21,10 +21,10 @@ import org.skep.protocol.reach.VolumeVerification;
 import org.skep.protocol.volume.BackupSetting;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupStep;
-import org.skep.store.RegistryAuthInjector;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.RegistryAuthInjector;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.View;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.VolumeUse;
 import org.skep.template.task.TaskTemplates;
 
 /** Builds the request for a restore test, with the settings of the service that mounts the volume. */

@@ -43,7 +43,7 @@ import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.protocol.volume.VolumeSnapshotList;
 import org.skep.store.Transaction;
 import org.skep.store.View;
-import org.skep.store.volume.VolumeLease;
+import org.skep.rules.volume.VolumeLease;
 
 /**
  * Serves the Control API calls for backups and restores. These calls only queue a run; {@link BackupReconciler} starts

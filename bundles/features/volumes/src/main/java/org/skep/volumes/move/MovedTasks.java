@@ -17,9 +17,9 @@ import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.protocol.volume.VolumeMove;
 import org.skep.store.Store;
 import org.skep.store.View;
-import org.skep.store.volume.DrainRules;
-import org.skep.store.volume.VolumeLease;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.DrainRules;
+import org.skep.rules.volume.VolumeLease;
+import org.skep.rules.volume.VolumeUse;
 
 /** Watches the tasks that a move has stopped, while they start on the destination. */
 final class MovedTasks {

@@ -16,7 +16,7 @@ import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.Store;
 import org.skep.store.View;
-import org.skep.store.volume.VolumeLease;
+import org.skep.rules.volume.VolumeLease;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -16,7 +16,7 @@ import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Loop;
 import org.skep.store.loop.Reconciler;
-import org.skep.store.volume.VolumeIndexes;
+import org.skep.rules.volume.VolumeIndexes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

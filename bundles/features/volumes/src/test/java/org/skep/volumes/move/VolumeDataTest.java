@@ -52,7 +52,7 @@ import org.skep.store.Store;
 import org.skep.store.loop.StoreLoop;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
-import org.skep.store.volume.VolumeLease;
+import org.skep.rules.volume.VolumeLease;
 
 /** Tests the leader's work on the data of a volume: the search, moves and locks. A task appends to the volume. */
 class VolumeDataTest {

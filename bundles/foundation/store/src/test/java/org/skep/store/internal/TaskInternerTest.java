@@ -13,7 +13,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.store.View;
-import org.skep.store.backup.Inventory;
+import org.skep.store.inventory.Inventory;
 
 class TaskInternerTest {
 

@@ -29,7 +29,7 @@ import org.skep.protocol.extension.PluginTransaction;
 import org.skep.protocol.extension.SetPluginSettingsRequest;
 import org.skep.protocol.extension.StateIndex;
 import org.skep.protocol.plugin.SwarmPlugin;
-import org.skep.store.DisabledPlugins;
+import org.skep.rules.DisabledPlugins;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.slf4j.Logger;

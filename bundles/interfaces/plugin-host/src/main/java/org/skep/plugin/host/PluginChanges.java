@@ -25,7 +25,7 @@ import org.skep.protocol.extension.PluginResources;
 import org.skep.protocol.revision.Revision;
 import org.skep.store.Kind;
 import org.skep.store.Position.Changed;
-import org.skep.store.Revisions;
+import org.skep.rules.Revisions;
 import org.skep.store.View;
 
 /** Presents the differences between two states of the store to one plug-in. */

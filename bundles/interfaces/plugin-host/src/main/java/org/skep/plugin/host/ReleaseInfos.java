@@ -7,7 +7,7 @@ import org.skep.api.swarm.ReleaseInfo;
 import org.skep.protocol.Times;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
-import org.skep.store.Revisions;
+import org.skep.rules.Revisions;
 
 /** Presents the releases of stacks to plug-ins. */
 final class ReleaseInfos {

@@ -22,8 +22,8 @@ import org.skep.protocol.UpdateChecks;
 import org.skep.protocol.UpdateConfig;
 import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.UpdateStatus.UpdateState;
-import org.skep.store.Revisions;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.Revisions;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.View;
 
 /** Presents a service to plug-ins. */

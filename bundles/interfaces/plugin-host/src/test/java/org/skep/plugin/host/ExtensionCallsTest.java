@@ -38,7 +38,7 @@ import org.skep.protocol.extension.PurgePluginRequest;
 import org.skep.protocol.extension.SetPluginSettingsRequest;
 import org.skep.protocol.revision.Requester;
 import org.skep.stacks.StacksFixture;
-import org.skep.store.backup.Backup;
+import org.skep.backup.file.Backup;
 import org.skep.store.testing.ManualLoops;
 
 /** Tests the transactions and settings of plug-ins through a manager that is not the leader. */

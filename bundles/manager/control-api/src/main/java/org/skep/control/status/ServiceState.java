@@ -21,7 +21,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.UpdateStatus;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 
 /**
  * Service status: how far a service has converged to its specification. The status depends only on the stored state and

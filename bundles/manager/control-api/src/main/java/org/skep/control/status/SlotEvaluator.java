@@ -25,8 +25,8 @@ import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.protocol.placement.Outdated;
-import org.skep.store.SpecsInUse;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.SpecsInUse;
+import org.skep.rules.volume.VolumeUse;
 
 /** Groups the tasks of a service by slot and determines the status ({@link SlotStatus}) of each slot. */
 final class SlotEvaluator {

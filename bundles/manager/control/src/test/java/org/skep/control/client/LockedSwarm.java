@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.skep.control.SwarmLifecycle;
-import org.skep.store.backup.Backup;
+import org.skep.backup.file.Backup;
 
 /** A node whose keys are locked. */
 final class LockedSwarm implements SwarmLifecycle {

@@ -35,8 +35,8 @@ import org.skep.protocol.network.NamedService;
 import org.skep.protocol.network.NamedTask;
 import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.protocol.placement.StaleStatus;
-import org.skep.store.IngressNetworks;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.IngressNetworks;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.View;
 import org.skep.template.task.TaskTemplates;
 

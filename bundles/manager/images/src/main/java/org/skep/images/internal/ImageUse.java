@@ -7,7 +7,7 @@ import org.skep.api.runtime.SwarmImageName;
 import org.skep.protocol.PreStartStep;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.revision.Revision;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.View;
 
 /**

@@ -19,11 +19,11 @@ import org.skep.protocol.Version;
 import org.skep.protocol.Volume;
 import org.skep.protocol.extension.PluginResources;
 import org.skep.protocol.volume.SnapshotHold;
-import org.skep.store.Revisions;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.Revisions;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.View;
-import org.skep.store.backup.Backup;
-import org.skep.store.volume.UnverifiedVolumes;
+import org.skep.backup.file.Backup;
+import org.skep.rules.volume.UnverifiedVolumes;
 
 /**
  * The objects of a swarm that is restored from a backup. The former managers are demoted. Workers that reconnect keep

@@ -35,7 +35,7 @@ import org.skep.store.Capacity;
 import org.skep.store.Consensus;
 import org.skep.store.Kind;
 import org.skep.store.Store;
-import org.skep.store.backup.Backup;
+import org.skep.backup.file.Backup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -10,7 +10,7 @@ import org.skep.store.Change;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Reconciler;
-import org.skep.store.migration.StateMigration;
+import org.skep.rules.migration.StateMigration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

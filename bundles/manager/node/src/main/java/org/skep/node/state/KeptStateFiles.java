@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.api.file.DurableFile;
 import org.skep.pki.UnlockKey;
-import org.skep.store.backup.Backup;
-import org.skep.store.backup.BackupFile;
-import org.skep.store.backup.Passphrase;
+import org.skep.backup.file.Backup;
+import org.skep.backup.file.BackupFile;
+import org.skep.backup.file.Passphrase;
 
 /**
  * The files of a manager that steps down. A marker exists until the node has a worker certificate. A backup is named

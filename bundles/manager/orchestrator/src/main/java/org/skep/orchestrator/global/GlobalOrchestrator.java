@@ -14,7 +14,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.placement.Outdated;
 import org.skep.store.View;
-import org.skep.store.volume.DrainRules;
+import org.skep.rules.volume.DrainRules;
 
 /** Orchestrates global services, which run one task on every node that meets their constraints. */
 public final class GlobalOrchestrator implements ModeOrchestrator {

@@ -19,7 +19,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.UpdateHolds;
 import org.skep.store.Capacity;
 import org.skep.store.HeapCost;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.Store;
 import org.skep.store.Transaction;
 import org.skep.store.View;

@@ -14,7 +14,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateHolds;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.View;
 
 /** Creates tasks from a service's spec. */

@@ -11,8 +11,8 @@ import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.store.View;
-import org.skep.store.volume.DrainRules;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.DrainRules;
+import org.skep.rules.volume.VolumeUse;
 
 /** Predicates and timestamps for the state of a task. */
 public final class TaskStates {

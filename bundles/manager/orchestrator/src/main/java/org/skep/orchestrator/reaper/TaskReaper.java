@@ -17,7 +17,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.store.Change;
 import org.skep.store.Kind;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;

@@ -27,7 +27,7 @@ import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.store.Change;
 import org.skep.store.Kind;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.Store;
 import org.skep.store.Transaction;
 import org.skep.store.View;

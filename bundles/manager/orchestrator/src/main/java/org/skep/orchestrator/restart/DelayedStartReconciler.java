@@ -24,7 +24,7 @@ import org.skep.store.View;
 import org.skep.store.loop.Batches;
 import org.skep.store.loop.Reconciler;
 import org.skep.store.loop.Timers;
-import org.skep.store.volume.Sources;
+import org.skep.rules.volume.Sources;
 
 /**
  * Starts tasks with the desired state READY once the restart delay has elapsed and the old tasks being replaced have

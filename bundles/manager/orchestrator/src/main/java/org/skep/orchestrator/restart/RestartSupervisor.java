@@ -16,10 +16,10 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.placement.Outdated;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.View;
-import org.skep.store.volume.DrainRules;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.DrainRules;
+import org.skep.rules.volume.VolumeUse;
 
 /** Replaces tasks that have ended or whose node is down or drained, and leaves one active task in each slot. */
 public final class RestartSupervisor {

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.protocol.session.NodeRequestBroker;
-import org.skep.store.placement.Replacement;
-import org.skep.store.placement.ReplacementCheck;
-import org.skep.store.placement.Verdict;
+import org.skep.rules.placement.Replacement;
+import org.skep.rules.placement.ReplacementCheck;
+import org.skep.rules.placement.Verdict;
 
 /** Keeps the {@link ReplacementCheck} of each service between the steps of a reconciler. A new leader starts again. */
 public final class PendingChecks {

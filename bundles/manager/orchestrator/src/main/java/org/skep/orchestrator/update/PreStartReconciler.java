@@ -19,7 +19,7 @@ import org.skep.protocol.UpdateConfig.FailureAction;
 import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.store.Change;
-import org.skep.store.Dependents;
+import org.skep.rules.Dependents;
 import org.skep.store.Store;
 import org.skep.store.Transaction;
 import org.skep.store.View;

@@ -21,8 +21,8 @@ import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.placement.Outdated;
-import org.skep.store.placement.Replacement;
-import org.skep.store.placement.UpdateReplacement;
+import org.skep.rules.placement.Replacement;
+import org.skep.rules.placement.UpdateReplacement;
 
 /**
  * Computes the next step of a rolling update. The step is derived from the stored tasks each time, so any leader can

@@ -15,7 +15,7 @@ import org.skep.protocol.Times;
 import org.skep.protocol.UpdateImage;
 import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.UpdateStatus.UpdateState;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 
 /**
  * Reads and changes the update status of a service. The Control API sets the status when an update or rollback is

@@ -28,7 +28,7 @@ import org.skep.protocol.UpdateConfig.UpdateOrder;
 import org.skep.protocol.UpdateStatus;
 import org.skep.store.loop.Loop;
 import org.skep.store.loop.Timers;
-import org.skep.store.volume.DrainRules;
+import org.skep.rules.volume.DrainRules;
 
 class DrainTest {
 

@@ -25,7 +25,7 @@ import org.skep.protocol.UpdateConfig.FailureAction;
 import org.skep.protocol.UpdateConfig.UpdateOrder;
 import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.protocol.revision.Revision;
-import org.skep.store.Revisions;
+import org.skep.rules.Revisions;
 
 /** Tests how rolling updates complete, pause and roll back under faults. */
 class UpdateOutcomeTest {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.skep.daemon.ManagerStart;
 import org.skep.api.testing.TestCipher;
 import org.skep.store.View;
-import org.skep.store.backup.Inventory;
+import org.skep.store.inventory.Inventory;
 import org.skep.store.generation.Generation;
 import org.skep.store.internal.DelayedPersistence;
 import org.skep.store.internal.ReplicatedStore;

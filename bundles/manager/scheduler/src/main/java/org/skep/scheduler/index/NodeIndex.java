@@ -15,9 +15,9 @@ import org.skep.protocol.TaskState;
 import org.skep.scheduler.strategy.StrategyAdapter;
 import org.skep.scheduler.strategy.StrategyException;
 import org.skep.store.View;
-import org.skep.store.placement.NodeRequirements;
-import org.skep.store.placement.PlacementNode;
-import org.skep.store.placement.TaskRequirements;
+import org.skep.rules.placement.NodeRequirements;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.placement.TaskRequirements;
 
 /** All nodes and their assigned tasks, updated incrementally. */
 public final class NodeIndex {

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import org.skep.store.placement.PlacementNode;
+import org.skep.rules.placement.PlacementNode;
 
 /** Groups the nodes of a pool by their number of tasks of one service. Nodes with no such task are not stored. */
 public final class TaskCountIndex {

@@ -20,11 +20,11 @@ import org.skep.protocol.placement.Rebalancer.Move;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.store.View;
-import org.skep.store.placement.NodeFilter;
-import org.skep.store.placement.PlacementNode;
-import org.skep.store.placement.TaskRequirements;
-import org.skep.store.volume.Sources;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.placement.NodeFilter;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.placement.TaskRequirements;
+import org.skep.rules.volume.Sources;
+import org.skep.rules.volume.VolumeUse;
 
 /**
  * Simulates task moves on a copy of the node index. These tasks never move:

@@ -11,9 +11,9 @@ import java.util.stream.Collectors;
 import org.skep.api.scheduling.PlacementStrategy;
 import org.skep.scheduler.strategy.StrategyAdapter;
 import org.skep.scheduler.strategy.StrategyRegistry;
-import org.skep.store.placement.PlacementNode;
-import org.skep.store.placement.SpreadLabel;
-import org.skep.store.placement.TaskRequirements;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.placement.SpreadLabel;
+import org.skep.rules.placement.TaskRequirements;
 
 /**
  * Plans the moves that balance the swarm. The planner first balances each service, by spread preferences and then by

@@ -2,9 +2,9 @@ package org.skep.scheduler.selection;
 
 import java.util.Iterator;
 import java.util.PriorityQueue;
-import org.skep.store.placement.NodeFilter;
-import org.skep.store.placement.PlacementNode;
-import org.skep.store.placement.TaskRequirements;
+import org.skep.rules.placement.NodeFilter;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.placement.TaskRequirements;
 
 /**
  * Selects the best node for each task of a group by merging two sorted sources: the nodes that have not been selected

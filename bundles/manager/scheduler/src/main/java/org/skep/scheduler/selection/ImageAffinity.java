@@ -8,7 +8,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.store.View;
-import org.skep.store.placement.PlacementNode;
+import org.skep.rules.placement.PlacementNode;
 
 /** Finds the nodes that lack a task's image. */
 public record ImageAffinity(View view, NodeIndex index) {

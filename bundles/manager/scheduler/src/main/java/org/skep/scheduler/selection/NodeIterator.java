@@ -8,7 +8,7 @@ import java.util.NoSuchElementException;
 import java.util.Set;
 import org.skep.scheduler.index.NodePool;
 import org.skep.scheduler.index.TaskCountIndex;
-import org.skep.store.placement.PlacementNode;
+import org.skep.rules.placement.PlacementNode;
 
 /**
  * Iterates over a pool in order of preference for one group of tasks: by the number of the service's tasks, then by

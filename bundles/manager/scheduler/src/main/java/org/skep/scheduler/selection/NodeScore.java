@@ -1,7 +1,7 @@
 package org.skep.scheduler.selection;
 
 import java.util.Comparator;
-import org.skep.store.placement.PlacementNode;
+import org.skep.rules.placement.PlacementNode;
 
 /**
  * A node's current score for one group of tasks. The best score sorts first.

@@ -2,7 +2,7 @@ package org.skep.scheduler.selection;
 
 import java.util.Map;
 import org.skep.scheduler.strategy.StrategyAdapter;
-import org.skep.store.placement.PlacementNode;
+import org.skep.rules.placement.PlacementNode;
 
 /**
  * Scores nodes for one group of tasks.

@@ -1,6 +1,6 @@
 package org.skep.scheduler.selection;
 
-import org.skep.store.placement.PlacementNode;
+import org.skep.rules.placement.PlacementNode;
 
 /** Selects a node for each task of a group in turn. */
 public interface NodeSelector {

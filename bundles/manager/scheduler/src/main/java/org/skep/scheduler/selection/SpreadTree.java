@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.stream.Collectors;
-import org.skep.store.placement.NodeFilter;
-import org.skep.store.placement.PlacementNode;
-import org.skep.store.placement.SpreadLabel;
-import org.skep.store.placement.TaskRequirements;
+import org.skep.rules.placement.NodeFilter;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.placement.SpreadLabel;
+import org.skep.rules.placement.TaskRequirements;
 
 /**
  * Applies spread preferences. It balances a service over the values of a label, and within each value over the next

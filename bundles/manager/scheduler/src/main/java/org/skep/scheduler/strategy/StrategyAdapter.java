@@ -1,7 +1,7 @@
 package org.skep.scheduler.strategy;
 
 import org.skep.api.scheduling.PlacementStrategy;
-import org.skep.store.placement.PlacementNode;
+import org.skep.rules.placement.PlacementNode;
 
 /**
  * Wraps a placement strategy, which may come from a plug-in, and converts its failures to {@link StrategyException}.

@@ -22,21 +22,21 @@ import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.store.Transaction;
 import org.skep.store.View;
-import org.skep.store.placement.Drafts;
-import org.skep.store.placement.HostPathSurvey;
-import org.skep.store.placement.MountSearch;
-import org.skep.store.placement.NodeFilter;
-import org.skep.store.placement.PlacementNode;
-import org.skep.store.placement.SourceCheck;
-import org.skep.store.placement.TaskRequirements;
-import org.skep.store.volume.DataNode;
-import org.skep.store.volume.DrainRules;
-import org.skep.store.volume.ImageVolumeRecords;
-import org.skep.store.volume.Source;
-import org.skep.store.volume.SourceGroup;
-import org.skep.store.volume.SourceRecords;
-import org.skep.store.volume.Sources;
-import org.skep.store.volume.VolumeUse;
+import org.skep.store.inventory.Drafts;
+import org.skep.rules.placement.HostPathSurvey;
+import org.skep.rules.placement.MountSearch;
+import org.skep.rules.placement.NodeFilter;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.placement.SourceCheck;
+import org.skep.rules.placement.TaskRequirements;
+import org.skep.rules.volume.DataNode;
+import org.skep.rules.volume.DrainRules;
+import org.skep.rules.volume.ImageVolumeRecords;
+import org.skep.rules.volume.Source;
+import org.skep.rules.volume.SourceGroup;
+import org.skep.rules.volume.SourceRecords;
+import org.skep.rules.volume.Sources;
+import org.skep.rules.volume.VolumeUse;
 
 /**
  * Decides where a pending task must run, or why it must wait, because of its sources. An instance serves one scheduling

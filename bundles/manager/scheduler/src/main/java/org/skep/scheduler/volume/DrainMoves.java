@@ -26,14 +26,14 @@ import org.skep.protocol.volume.VolumeMove;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.store.Store;
 import org.skep.store.View;
-import org.skep.store.placement.NodeFilter;
-import org.skep.store.placement.PlacementNode;
-import org.skep.store.placement.SourceCheck;
-import org.skep.store.placement.TaskRequirements;
-import org.skep.store.volume.DrainRules;
-import org.skep.store.volume.VolumeIndexes;
-import org.skep.store.volume.VolumeLease;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.placement.NodeFilter;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.placement.SourceCheck;
+import org.skep.rules.placement.TaskRequirements;
+import org.skep.rules.volume.DrainRules;
+import org.skep.rules.volume.VolumeIndexes;
+import org.skep.rules.volume.VolumeLease;
+import org.skep.rules.volume.VolumeUse;
 
 /** Chooses the destinations for the volumes on drained nodes, and queues their moves. */
 public final class DrainMoves {

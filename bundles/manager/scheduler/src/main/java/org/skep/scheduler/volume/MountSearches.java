@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.session.NodeRequestBroker;
-import org.skep.store.placement.MountSearch;
+import org.skep.rules.placement.MountSearch;
 
 /** Keeps the {@link MountSearch} of each task that waits. Tasks that begin to wait together share one search. */
 public final class MountSearches {

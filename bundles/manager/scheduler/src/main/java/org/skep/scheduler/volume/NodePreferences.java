@@ -17,17 +17,17 @@ import org.skep.protocol.volume.VolumeLocation;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.store.View;
-import org.skep.store.placement.MountSearch;
-import org.skep.store.placement.NodeFilter;
-import org.skep.store.placement.PlacementNode;
-import org.skep.store.placement.SourceCheck;
-import org.skep.store.placement.TaskRequirements;
-import org.skep.store.volume.DrainRules;
-import org.skep.store.volume.MountKind;
-import org.skep.store.volume.Source;
-import org.skep.store.volume.SourceGroup;
-import org.skep.store.volume.Sources;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.placement.MountSearch;
+import org.skep.rules.placement.NodeFilter;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.placement.SourceCheck;
+import org.skep.rules.placement.TaskRequirements;
+import org.skep.rules.volume.DrainRules;
+import org.skep.rules.volume.MountKind;
+import org.skep.rules.volume.Source;
+import org.skep.rules.volume.SourceGroup;
+import org.skep.rules.volume.Sources;
+import org.skep.rules.volume.VolumeUse;
 
 /** Ranks the nodes for a task that no record binds to a node. */
 final class NodePreferences {

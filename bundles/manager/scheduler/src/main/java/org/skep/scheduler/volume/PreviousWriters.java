@@ -12,8 +12,8 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
-import org.skep.store.volume.Sources;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.Sources;
+import org.skep.rules.volume.VolumeUse;
 
 /**
  * Finds the tasks of removed services and slots that still write to the mounts of a pending task. Within a slot, the

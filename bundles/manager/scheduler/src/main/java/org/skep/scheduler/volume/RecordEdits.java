@@ -7,10 +7,10 @@ import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.store.Transaction;
 import org.skep.store.View;
-import org.skep.store.volume.Source;
-import org.skep.store.volume.SourceRecords;
-import org.skep.store.volume.Sources;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.Source;
+import org.skep.rules.volume.SourceRecords;
+import org.skep.rules.volume.Sources;
+import org.skep.rules.volume.VolumeUse;
 
 /** The changes that one decision of the scheduler makes to the records of a task's sources. */
 public record RecordEdits(List<Volume> before, List<Volume> after) {

@@ -7,10 +7,10 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.store.View;
-import org.skep.store.placement.NodeFilter;
-import org.skep.store.placement.PlacementNode;
-import org.skep.store.placement.TaskRequirements;
-import org.skep.store.volume.Sources;
+import org.skep.rules.placement.NodeFilter;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.placement.TaskRequirements;
+import org.skep.rules.volume.Sources;
 
 /** The earlier tasks of a pending task's slot. */
 record SlotHistory(View view, Task task, Optional<Task> previous) {

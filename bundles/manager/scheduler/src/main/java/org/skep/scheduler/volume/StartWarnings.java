@@ -7,9 +7,9 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.View;
-import org.skep.store.volume.MountKind;
-import org.skep.store.volume.Source;
-import org.skep.store.volume.Sources;
+import org.skep.rules.volume.MountKind;
+import org.skep.rules.volume.Source;
+import org.skep.rules.volume.Sources;
 
 /** The warnings of a task whose node lacks data that the task has used before. */
 final class StartWarnings {

@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Task;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.VolumeUse;
 
 /**
  * Finds a mount whose name differs from an existing volume only in case. The store cannot hold both volumes, so Skep

@@ -14,13 +14,13 @@ import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.store.View;
-import org.skep.store.placement.FilterRejections;
-import org.skep.store.placement.PlacementNode;
-import org.skep.store.placement.TaskRequirements;
-import org.skep.store.volume.DrainRules;
-import org.skep.store.volume.NestedPaths;
-import org.skep.store.volume.Source;
-import org.skep.store.volume.SourceGroup;
+import org.skep.rules.placement.FilterRejections;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.placement.TaskRequirements;
+import org.skep.rules.volume.DrainRules;
+import org.skep.rules.volume.NestedPaths;
+import org.skep.rules.volume.Source;
+import org.skep.rules.volume.SourceGroup;
 
 /** The messages of tasks that wait for their data, with the safest remedy first. */
 record WaitReasons(View view, NodeIndex index) {

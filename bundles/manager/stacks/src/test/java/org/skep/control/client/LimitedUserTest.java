@@ -23,7 +23,7 @@ import org.skep.protocol.access.UserLimits;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.stacks.StacksFixture;
-import org.skep.store.Revisions;
+import org.skep.rules.Revisions;
 
 /** The user {@code operator} is limited to the stacks {@code shop} and {@code preview-*}. */
 class LimitedUserTest extends AuthorizationTestBase {

@@ -28,7 +28,7 @@ import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.stacks.StacksFixture;
-import org.skep.store.backup.Backup;
+import org.skep.backup.file.Backup;
 
 /** Tests stack calls on the leader and on a follower. */
 class StacksClientTest {

@@ -19,7 +19,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.access.UserRole;
 import org.skep.store.Transaction;
 import org.skep.store.View;
-import org.skep.store.backup.Backup;
+import org.skep.backup.file.Backup;
 
 /** The states with which a {@link SimulatedManager} can begin. */
 public final class InitialState {

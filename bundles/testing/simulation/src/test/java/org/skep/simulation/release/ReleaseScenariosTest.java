@@ -59,8 +59,8 @@ import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.simulation.host.SimulatedOverlay;
 import org.skep.stacks.StackMembers;
-import org.skep.store.Revisions;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.Revisions;
+import org.skep.rules.SpecsInUse;
 
 /** The combinations that the random sequences of {@link ReleaseModelTest} do not reach, or reach rarely. */
 class ReleaseScenariosTest {

@@ -56,9 +56,9 @@ import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.releases.CanaryOptions;
-import org.skep.store.Revisions;
-import org.skep.store.backup.Backup;
-import org.skep.store.backup.Inventory;
+import org.skep.rules.Revisions;
+import org.skep.backup.file.Backup;
+import org.skep.store.inventory.Inventory;
 import org.skep.testkit.FakeNodeQueries;
 
 /** A simulated swarm with the plug-ins for routes, canaries and Git, which users reach through the Control API. */

@@ -28,7 +28,7 @@ import org.skep.protocol.plugin.DisabledPlugin;
 import org.skep.protocol.plugin.EnablePluginsRequest;
 import org.skep.protocol.plugin.PluginState;
 import org.skep.protocol.plugin.PluginStateList;
-import org.skep.store.DisabledPlugins;
+import org.skep.rules.DisabledPlugins;
 import org.skep.store.View;
 
 /** Serves the Control API calls that list, enable and disable built-in and installed plug-ins. */

@@ -1,7 +1,7 @@
 package org.skep.control.server.authz;
 
 import com.google.protobuf.Message;
-import org.skep.store.DisabledPlugins;
+import org.skep.rules.DisabledPlugins;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
 

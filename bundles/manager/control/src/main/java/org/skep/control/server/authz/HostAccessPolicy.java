@@ -27,10 +27,10 @@ import org.skep.protocol.TaskSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.Constraint;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.VolumeUse;
 
 /**
  * Determines whether a task, volume or network gives access to a host. Privileged mode, devices and host namespaces

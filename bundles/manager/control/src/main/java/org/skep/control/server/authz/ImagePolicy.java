@@ -17,7 +17,7 @@ import org.skep.protocol.PreStartStep;
 import org.skep.protocol.RegistryLogins;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
 

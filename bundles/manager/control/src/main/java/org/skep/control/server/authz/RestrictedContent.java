@@ -14,8 +14,8 @@ import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.ContentReference;
 import org.skep.control.server.content.StoredContent;
 import org.skep.protocol.ServiceSpec;
-import org.skep.store.Dependents;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.Dependents;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.View;
 
 /** Keeps the secrets and configs of restricted users away from services with host access. */

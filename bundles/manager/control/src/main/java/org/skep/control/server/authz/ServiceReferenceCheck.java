@@ -12,7 +12,7 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
 import org.skep.store.Table;
 import org.skep.store.View;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.VolumeUse;
 
 /**
  * Checks the volumes, images and dependencies that a limited user's service refers to. Networks, secrets and configs

@@ -11,8 +11,8 @@ import org.skep.control.support.ErrorValues;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
-import org.skep.store.Dependents;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.Dependents;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
 

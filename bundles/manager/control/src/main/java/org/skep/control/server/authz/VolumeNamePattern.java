@@ -11,7 +11,7 @@ import org.skep.protocol.TaskSpec;
 import org.skep.protocol.Volume;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.VolumeUse;
 import org.skep.template.task.TaskTemplates;
 
 /**

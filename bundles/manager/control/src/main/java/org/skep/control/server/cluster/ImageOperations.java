@@ -20,7 +20,7 @@ import org.skep.control.server.ManagerStore;
 import org.skep.control.support.DynamicReference;
 import org.skep.protocol.RegistryLogins;
 import org.skep.protocol.Secret;
-import org.skep.store.RegistryAuthInjector;
+import org.skep.rules.RegistryAuthInjector;
 
 /** Queries registries through this node's runtime, with the credentials from this manager's copy of the state. */
 @Component(service = ImageOperations.class)

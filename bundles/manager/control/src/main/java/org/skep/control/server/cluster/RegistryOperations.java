@@ -18,7 +18,7 @@ import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.store.Kind;
-import org.skep.store.RegistryAuthInjector;
+import org.skep.rules.RegistryAuthInjector;
 
 /** Serves the Control API calls that store and remove registry credentials. */
 @Component

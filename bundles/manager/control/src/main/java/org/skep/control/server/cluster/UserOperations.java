@@ -40,7 +40,7 @@ import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.revision.StackRelease;
-import org.skep.store.Revisions;
+import org.skep.rules.Revisions;
 import org.skep.store.View;
 
 /** Serves the Control API call that changes swarm users, and distributes the change to the nodes. */

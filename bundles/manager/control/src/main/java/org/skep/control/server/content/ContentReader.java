@@ -14,8 +14,8 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.control.Content;
-import org.skep.store.Dependents;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.Dependents;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.View;
 
 /**

@@ -36,7 +36,7 @@ import org.skep.control.support.DynamicReference;
 import org.skep.protocol.Names;
 import org.skep.store.Store;
 import org.skep.store.View;
-import org.skep.store.backup.Inventory;
+import org.skep.store.inventory.Inventory;
 
 /** The parts of this manager that the gRPC service and the client of the Control API use. */
 @Component(service = LocalControl.class)

@@ -10,9 +10,9 @@ import org.skep.protocol.IPAMConfig;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
-import org.skep.store.IngressNetworks;
+import org.skep.rules.IngressNetworks;
 import org.skep.store.View;
-import org.skep.store.VxlanIds;
+import org.skep.rules.VxlanIds;
 
 /** Validates a new network against the other networks and the nodes of the swarm. */
 final class NetworkConflictCheck {

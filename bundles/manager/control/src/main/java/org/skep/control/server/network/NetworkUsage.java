@@ -13,8 +13,8 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskPorts;
-import org.skep.store.Dependents;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.Dependents;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.View;
 
 /** Finds the services, tasks and standalone containers that use a network. */

@@ -8,7 +8,7 @@ import org.skep.control.support.ControlErrors;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskPorts;
-import org.skep.store.IngressNetworks;
+import org.skep.rules.IngressNetworks;
 import org.skep.store.View;
 
 /** Checks that the swarm can publish a service's ports through the routing mesh, and serve its HTTP routes. */

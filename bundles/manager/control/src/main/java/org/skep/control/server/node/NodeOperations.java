@@ -35,8 +35,8 @@ import org.skep.protocol.control.NodeList;
 import org.skep.store.Consensus;
 import org.skep.store.ManagerContent;
 import org.skep.store.View;
-import org.skep.store.placement.DrainPlan;
-import org.skep.store.volume.DrainRules;
+import org.skep.rules.placement.DrainPlan;
+import org.skep.rules.volume.DrainRules;
 
 /** Serves the Control API calls for nodes. */
 @Component(

@@ -12,7 +12,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
-import org.skep.store.Dependents;
+import org.skep.rules.Dependents;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
 

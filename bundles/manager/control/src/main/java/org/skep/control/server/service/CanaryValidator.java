@@ -9,7 +9,7 @@ import org.skep.protocol.Mount;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.VolumeLocations;
 import org.skep.store.View;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.VolumeUse;
 
 /** Refuses canaries for a service that cannot run two revisions side by side. */
 final class CanaryValidator {

@@ -7,7 +7,7 @@ import org.skep.protocol.Names;
 import org.skep.protocol.ReplicatedService;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 

@@ -28,7 +28,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.View;
 
 /** Protects the secrets that plug-ins read. Do not call this class inside a store transaction. */

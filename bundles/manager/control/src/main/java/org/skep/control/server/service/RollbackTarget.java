@@ -5,7 +5,7 @@ import org.skep.control.server.content.ContentKind;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.UpdateStatus;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 

@@ -11,8 +11,8 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.UpdateChecks;
 import org.skep.protocol.UpdateHolds;
-import org.skep.store.JobVersions;
-import org.skep.store.StartOrder;
+import org.skep.rules.JobVersions;
+import org.skep.rules.StartOrder;
 import org.skep.store.Transaction;
 
 /**

@@ -15,7 +15,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.ServiceDependency.Condition;
 import org.skep.protocol.ServiceSpec;
-import org.skep.store.Dependents;
+import org.skep.rules.Dependents;
 import org.skep.store.View;
 
 /** Checks that the dependencies of a service exist and do not form a cycle. */

@@ -35,7 +35,7 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskPorts;
 import org.skep.protocol.control.Explanation;
 import org.skep.protocol.plugin.DisabledPlugin;
-import org.skep.store.DisabledPlugins;
+import org.skep.rules.DisabledPlugins;
 import org.skep.store.Store;
 import org.skep.store.View;
 

@@ -38,9 +38,9 @@ import org.skep.protocol.control.ServiceList;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
 import org.skep.rpc.ProposedId;
-import org.skep.store.Dependents;
-import org.skep.store.JobVersions;
-import org.skep.store.Revisions;
+import org.skep.rules.Dependents;
+import org.skep.rules.JobVersions;
+import org.skep.rules.Revisions;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 

@@ -20,8 +20,8 @@ import org.skep.protocol.PortConfig;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.placement.PublishedPorts;
-import org.skep.store.Dependents;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.Dependents;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.View;
 
 /** Resolves a service's references to other objects, and checks its ports against other services. */

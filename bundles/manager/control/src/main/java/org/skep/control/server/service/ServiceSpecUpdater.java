@@ -6,10 +6,10 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskPorts;
 import org.skep.protocol.UpdateStatus.UpdateState;
-import org.skep.store.JobVersions;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.JobVersions;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.View;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.VolumeUse;
 
 /**
  * Replaces a service's specification and keeps the previous specification for a rollback. The {@code resting} field of

@@ -18,7 +18,7 @@ import org.skep.api.swarm.ServiceDefinition;
 import org.skep.control.Stacks;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
 

@@ -20,7 +20,7 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.TaskCounts;
 import org.skep.protocol.control.TaskList;
-import org.skep.store.Dependents;
+import org.skep.rules.Dependents;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
 

@@ -22,9 +22,9 @@ import org.skep.protocol.control.DataRowList;
 import org.skep.protocol.control.ListDataRowsRequest;
 import org.skep.protocol.volume.DataRow;
 import org.skep.protocol.volume.VolumeBackupPolicy;
-import org.skep.store.Dependents;
+import org.skep.rules.Dependents;
 import org.skep.store.View;
-import org.skep.store.placement.DataTable;
+import org.skep.rules.placement.DataTable;
 
 /** Serves the {@link DataTable} of the services that the caller may see, and adds the backup of each row. */
 @Component

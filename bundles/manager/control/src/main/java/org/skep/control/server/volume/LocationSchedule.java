@@ -9,7 +9,7 @@ import org.skep.api.util.Backoff;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.View;
-import org.skep.store.volume.VolumeLease;
+import org.skep.rules.volume.VolumeLease;
 
 /** Decides when periodic work visits each location of an idle volume. */
 public final class LocationSchedule {

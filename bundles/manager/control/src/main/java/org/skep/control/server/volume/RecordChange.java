@@ -15,10 +15,10 @@ import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.Slots;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.View;
-import org.skep.store.volume.NestedPaths;
-import org.skep.store.volume.Sources;
-import org.skep.store.volume.VolumeLease;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.NestedPaths;
+import org.skep.rules.volume.Sources;
+import org.skep.rules.volume.VolumeLease;
+import org.skep.rules.volume.VolumeUse;
 
 /**
  * Changes the record of a source for {@code --use-node} and {@code --start-empty}.

@@ -8,7 +8,7 @@ import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Reconciler;
 import org.skep.store.loop.Timers;
-import org.skep.store.volume.VolumeLease;
+import org.skep.rules.volume.VolumeLease;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

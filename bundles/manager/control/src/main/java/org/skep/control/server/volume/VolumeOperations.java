@@ -46,12 +46,12 @@ import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeQuery;
 import org.skep.protocol.volume.VolumeReport;
 import org.skep.rpc.ProposedId;
-import org.skep.store.Dependents;
+import org.skep.rules.Dependents;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
 import org.skep.store.View;
-import org.skep.store.volume.VolumeLease;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.VolumeLease;
+import org.skep.rules.volume.VolumeUse;
 
 /** Serves the Control API calls for volumes. This node's drivers are used only to validate options. */
 @Component(service = {VolumeOperations.class, ControlMethods.class})

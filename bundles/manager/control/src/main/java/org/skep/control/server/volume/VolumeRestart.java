@@ -9,11 +9,11 @@ import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.store.Store;
 import org.skep.store.View;
-import org.skep.store.placement.Replacement;
-import org.skep.store.placement.ReplacementCheck;
-import org.skep.store.placement.Verdict;
-import org.skep.store.placement.VolumeReplacement;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.placement.Replacement;
+import org.skep.rules.placement.ReplacementCheck;
+import org.skep.rules.placement.Verdict;
+import org.skep.rules.placement.VolumeReplacement;
+import org.skep.rules.volume.VolumeUse;
 
 /** Applies the {@link ReplacementCheck} to the tasks that stop for an operation on a volume, and start again on a node. */
 public final class VolumeRestart {

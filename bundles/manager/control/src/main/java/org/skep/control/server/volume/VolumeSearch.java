@@ -18,7 +18,7 @@ import org.skep.store.TableIndex;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
 import org.skep.store.loop.Reconciler;
-import org.skep.store.volume.VolumeLease;
+import org.skep.rules.volume.VolumeLease;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -23,8 +23,8 @@ import org.skep.store.Kind;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
-import org.skep.store.placement.HostPathSurvey;
-import org.skep.store.volume.VolumeIndexes;
+import org.skep.rules.placement.HostPathSurvey;
+import org.skep.rules.volume.VolumeIndexes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -20,10 +20,10 @@ import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeQuery;
 import org.skep.store.View;
-import org.skep.store.volume.SourceGroup;
-import org.skep.store.volume.Sources;
-import org.skep.store.volume.VolumeLease;
-import org.skep.store.volume.VolumeUse;
+import org.skep.rules.volume.SourceGroup;
+import org.skep.rules.volume.Sources;
+import org.skep.rules.volume.VolumeLease;
+import org.skep.rules.volume.VolumeUse;
 
 /** Applies {@code volume update} to a volume or a host path. */
 record VolumeUpdater(ManagerStore store) {

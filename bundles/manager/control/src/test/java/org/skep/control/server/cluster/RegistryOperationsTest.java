@@ -23,7 +23,7 @@ import org.skep.control.server.ManagerFixture;
 import org.skep.protocol.RegistryLogins;
 import org.skep.protocol.Secret;
 import org.skep.protocol.TaskSpec;
-import org.skep.store.RegistryAuthInjector;
+import org.skep.rules.RegistryAuthInjector;
 
 /** Tests how registry credentials are stored and used. */
 class RegistryOperationsTest {

@@ -15,7 +15,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.ServiceDependency.Condition;
 import org.skep.protocol.ServiceSpec;
-import org.skep.store.StartOrder;
+import org.skep.rules.StartOrder;
 
 /** Tests how changes to a service affect the runs of an on-demand job. */
 class JobRunsTest {

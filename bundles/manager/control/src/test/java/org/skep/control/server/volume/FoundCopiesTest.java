@@ -13,7 +13,7 @@ import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeReport;
 import org.skep.store.View;
-import org.skep.store.backup.Inventory;
+import org.skep.store.inventory.Inventory;
 
 class FoundCopiesTest {
 

@@ -24,7 +24,7 @@ import org.skep.protocol.control.ContentUpdate;
 import org.skep.protocol.control.RelabelRequest;
 import org.skep.protocol.control.UpdateContentRequest;
 import org.skep.rpc.ProposedId;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.View;
 
 /** Implements the operations that secrets and configs share. */

@@ -34,9 +34,9 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.control.ContentUpdate;
 import org.skep.protocol.revision.Requester;
-import org.skep.store.Dependents;
-import org.skep.store.JobVersions;
-import org.skep.store.SpecsInUse;
+import org.skep.rules.Dependents;
+import org.skep.rules.JobVersions;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.Transaction;
 
 /** Creates, updates and removes secrets or configs within one transaction. */

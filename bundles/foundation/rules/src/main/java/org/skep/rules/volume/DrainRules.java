@@ -1,0 +1,276 @@
+package org.skep.rules.volume;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.skep.protocol.Names;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeSpec;
+import org.skep.protocol.NodeStatus;
+import org.skep.protocol.PreStartSteps;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.advice.RecoveryAdvice;
+import org.skep.protocol.placement.NodeRules;
+import org.skep.protocol.placement.SlotHealthRules;
+import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.protocol.volume.VolumeLocation;
+import org.skep.rules.DisabledPlugins;
+import org.skep.store.Transaction;
+import org.skep.store.View;
+
+/**
+ * The second rule for data: an operation that cannot finish leaves things as they were. A task stays on its drained
+ * node until the task's volumes have moved, and starts there again if it ends. A running replica without data stays
+ * until the orchestrator moves it. Only a forced drain stops such tasks.
+ */
+public record DrainRules(View view) {
+
+    /** Returns whether a drain of the node moves the data that the task needs. */
+    public boolean movesData(Task task, String nodeId) {
+        List<Volume> needed = neededVolumes(task, nodeId);
+        return !needed.isEmpty()
+                && !spec(nodeId).getKeepVolumes()
+                && needed.stream().noneMatch(volume -> VolumeLocations.policy(volume) == RelocatePolicy.WAIT);
+    }
+
+    /** Returns why the data that the drain would move with the task must stay. */
+    public Optional<String> findMoveObstacle(Task task, String nodeId) {
+        VolumeUse use = new VolumeUse(view);
+        List<Volume> group = neededVolumes(task, nodeId).stream()
+                .filter(any -> movesData(task, nodeId))
+                .flatMap(volume -> use.movingTogether(volume, nodeId).stream())
+                .distinct()
+                .sorted(Comparator.comparing(Names::of))
+                .toList();
+        List<Volume> paths = group.stream().filter(Volume::hasHostPath).toList();
+        if (!paths.isEmpty()) {
+            return Optional.of("Skep does not move the data of "
+                    + paths.stream().map(VolumeLocations::describe).collect(Collectors.joining(" and ")) + "; "
+                    + RecoveryAdvice.movePaths(paths));
+        }
+        return group.stream()
+                .flatMap(volume -> findMoveObstacle(volume, nodeId).stream())
+                .min(Comparator.naturalOrder());
+    }
+
+    /** Returns why the data of the node's tasks may not be in their volumes. */
+    public static Optional<String> findVersionObstacle(Node node) {
+        return NodeRules.knowsImageVolumes(node)
+                ? Optional.empty()
+                : Optional.of(
+                        "node " + Names.of(node) + " runs an older version, which deletes the data in an image's"
+                                + " VOLUME with the task, and does not report that data; keep the node active, and upgrade it first");
+    }
+
+    private Optional<String> findMoveObstacle(Volume volume, String nodeId) {
+        if (new DisabledPlugins(view).find(DisabledPlugins.VOLUMES).isPresent()) {
+            return Optional.of("the move of volume " + Names.of(volume) + " requires \"plugin enable volumes\"");
+        }
+        return VolumeLocations.hasDriverData(volume)
+                ? Optional.of("a task also needs volume " + Names.of(volume) + ", whose data Skep cannot move")
+                : new VolumeUse(view)
+                        .findFixedUser(volume, nodeId)
+                        .map(other -> "service " + other + " also mounts volume " + Names.of(volume)
+                                + ", and cannot follow the data; remove that service first")
+                        .or(() -> findDataOutside(volume, nodeId));
+    }
+
+    /** Returns why files that a task has below its mount of the volume would not move with the volume. */
+    public Optional<String> findDataOutside(Volume volume, String nodeId) {
+        // Each task of a replica reports all its anonymous volumes, also those that only a rollback would use again.
+        Stream<String> kept = view.tasks().onNode(nodeId).stream()
+                .filter(task -> task.getDesiredState() != TaskState.REMOVE)
+                .flatMap(task -> task.getStatus().getAnonymousVolumesList().stream()
+                        .filter(anonymous -> !anonymous.getRenewed()
+                                && anonymous.getCoveredVolumesList().contains(Names.of(volume)))
+                        .map(anonymous -> describeAnonymous(task, anonymous.getTarget(), volume)));
+        Stream<String> unknown = new VolumeUse(view)
+                .tasks(volume).stream()
+                        .filter(VolumeUse::isActive)
+                        .flatMap(task -> task.getStatus().hasRunningSince()
+                                ? Stream.of(task)
+                                : view.tasks().get(task.getPredecessorId()).stream())
+                        .filter(task -> task.getNodeId().equals(nodeId)
+                                && task.getStatus().hasRunningSince()
+                                && !task.getStatus().getReportsAnonymousVolumes())
+                        .map(task -> "service " + Sources.serviceName(task)
+                                + " has not reported its anonymous volumes; try again while its task runs");
+        return view.nodes().get(nodeId).flatMap(DrainRules::findVersionObstacle).or(() -> Stream.concat(kept, unknown)
+                .min(Comparator.naturalOrder()));
+    }
+
+    private static String describeAnonymous(Task task, String target, Volume volume) {
+        return "service " + Sources.serviceName(task) + " has an anonymous volume at " + target
+                + ", which is not part of volume " + Names.of(volume)
+                + "; copy or dump its files, and then scale the service to 0, which deletes them";
+    }
+
+    /** Returns whether the drain of the task's node leaves the task alone. */
+    public boolean keeps(Task task) {
+        String nodeId = task.getNodeId();
+        if (task.getStatus().getState() != TaskState.RUNNING) {
+            return mayStart(task, nodeId);
+        }
+        boolean forced = spec(nodeId).getForceDrain();
+        if (movesData(task, nodeId)) {
+            return !(forced && neededVolumes(task, nodeId).stream().anyMatch(DrainRules::hasFailed));
+        }
+        return !forced && (waitsForNode(task) || movesInUpdateOrder(task) || outlastsReplicas(task));
+    }
+
+    /** Returns whether the task is of a global service, such as a proxy, and a replica on its node may still need it. */
+    public boolean outlastsReplicas(Task task) {
+        return !PreStartSteps.isStep(task)
+                && view.services()
+                        .get(task.getServiceId())
+                        .filter(service -> service.getSpec().hasGlobal())
+                        .isPresent()
+                && view.tasks().onNode(task.getNodeId()).stream()
+                        .anyMatch(other -> VolumeUse.isLive(other) && isReplica(other));
+    }
+
+    /** Returns whether the task is a replica that can be replaced on another node without moving data. */
+    public boolean movesInUpdateOrder(Task task) {
+        return isReplica(task) && neededVolumes(task, task.getNodeId()).isEmpty() && !waitsForNode(task);
+    }
+
+    /** Returns whether the task has data on a node that keeps its volumes during a reboot. */
+    public boolean waitsForNode(Task task) {
+        return spec(task.getNodeId()).getKeepVolumes() && hasData(task);
+    }
+
+    /** Returns whether the task is a replica with a mount whose data is on the task's node. */
+    public boolean hasData(Task task) {
+        return isReplica(task)
+                && localVolumes(task).anyMatch(volume -> VolumeLocations.isCurrentOn(volume, task.getNodeId()));
+    }
+
+    /** Returns whether the task can run only where the data of one of its sources is. */
+    public boolean needsVolume(Task task) {
+        return localVolumes(task)
+                .flatMap(volume -> VolumeLocations.current(volume).stream())
+                .map(VolumeLocation::getNodeId)
+                .anyMatch(nodeId -> spec(nodeId).getKeepVolumes()
+                        || !neededVolumes(task, nodeId).isEmpty());
+    }
+
+    /** Like {@link #needsVolume}, and also true if the task can run only on the nodes that have a path or a volume. */
+    public boolean needsData(Task task) {
+        return needsVolume(task)
+                || new Sources(view)
+                        .of(task).stream()
+                                .anyMatch(source -> !source.mayStartEmpty()
+                                        && (source.isPath() || VolumeLocations.hasEngineDriver(source.volume())));
+    }
+
+    /** A host path with the policy {@code empty} does not keep a task on a node that reboots. */
+    private Stream<Volume> localVolumes(Task task) {
+        return new Sources(view)
+                .of(task).stream()
+                        .filter(source -> source.kind().isLocal() && !(source.isPath() && source.mayStartEmpty()))
+                        .map(Source::volume);
+    }
+
+    private boolean isReplica(Task task) {
+        return !PreStartSteps.isStep(task)
+                && view.services()
+                        .get(task.getServiceId())
+                        .filter(service -> service.getSpec().hasReplicated())
+                        .isPresent();
+    }
+
+    public boolean isDrained(String nodeId) {
+        return spec(nodeId).getAvailability() == NodeSpec.Availability.DRAIN;
+    }
+
+    private NodeSpec spec(String nodeId) {
+        return view.nodes().get(nodeId).map(Node::getSpec).orElse(NodeSpec.getDefaultInstance());
+    }
+
+    /** Returns whether the task may start on the node although the node is drained. */
+    public boolean mayStart(Task task, String nodeId) {
+        if (nodeId.equals(task.getNodeId()) && isDrained(nodeId) && outlastsReplicas(task)) {
+            return !spec(nodeId).getForceDrain()
+                    && view.nodes().get(nodeId).orElseThrow().getStatus().getState() == NodeStatus.State.READY;
+        }
+        return movesData(task, nodeId)
+                && view.nodes()
+                        .get(nodeId)
+                        .filter(node ->
+                                neededVolumes(task, nodeId).stream().anyMatch(volume -> staysInUse(volume, node)))
+                        .isPresent();
+    }
+
+    /** Returns whether the node is drained, but runs the volume's tasks until the volume has moved. */
+    public static boolean staysInUse(Volume volume, Node node) {
+        return node.getStatus().getState() == NodeStatus.State.READY
+                && node.getSpec().getAvailability() == NodeSpec.Availability.DRAIN
+                && !node.getSpec().getForceDrain()
+                && isLeaving(volume, node.getId());
+    }
+
+    private static boolean isLeaving(Volume volume, String nodeId) {
+        return volume.getMove().getDrain()
+                && volume.getMove().getFromNodeId().equals(nodeId)
+                && VolumeLocations.isCurrentOn(volume, nodeId);
+    }
+
+    /** Returns whether the last move of a drain has failed, even if the move is being repeated. */
+    public static boolean hasFailed(Volume volume) {
+        return volume.getMove().getDrain() && !volume.getMove().getError().isEmpty();
+    }
+
+    /** Returns the volumes that the drain of the node has failed to move. */
+    public List<Volume> failedVolumes(String nodeId) {
+        return view.volumes().by(VolumeIndexes.MOVES).stream()
+                .filter(volume -> hasFailed(volume) && (isLeaving(volume, nodeId) || awaitsOtherMove(volume, nodeId)))
+                .toList();
+    }
+
+    /** The move of this node's copy waits while the move of another node's copy fails. */
+    private boolean awaitsOtherMove(Volume volume, String nodeId) {
+        return new VolumeUse(view)
+                .liveTasks(volume).stream()
+                        .filter(task -> task.getNodeId().equals(nodeId) && VolumeUse.isActive(task))
+                        .anyMatch(task -> movesData(task, nodeId)
+                                && neededVolumes(task, nodeId).contains(volume));
+    }
+
+    public SlotHealthRules slotHealth(Instant now) {
+        return new SlotHealthRules(view.services()::named, view.tasks()::ofService, now);
+    }
+
+    /** Returns the tasks that stay on the drained node because a replacement has failed. */
+    public List<Task> blockedTasks(String nodeId) {
+        return view.tasks().onNode(nodeId).stream()
+                .filter(task -> task.hasDrainFailure() && VolumeUse.isActive(task))
+                .toList();
+    }
+
+    /**
+     * Makes a repeated drain try the failed moves again at once, and report only its own failures. The scheduler
+     * replaces a failed move of a volume without an error.
+     */
+    public static void retry(Transaction tx, String nodeId) {
+        for (Task task : new DrainRules(tx).blockedTasks(nodeId)) {
+            tx.update(task.toBuilder().clearDrainFailure().build());
+        }
+        for (Volume volume : new DrainRules(tx).failedVolumes(nodeId)) {
+            if (!VolumeLocations.isMoving(volume)) {
+                tx.update(volume.toBuilder()
+                        .setMove(volume.getMove().toBuilder().clearError())
+                        .build());
+            }
+        }
+    }
+
+    private List<Volume> neededVolumes(Task task, String nodeId) {
+        return new VolumeUse(view).neededVolumes(task, nodeId);
+    }
+}
