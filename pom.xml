@@ -42,6 +42,7 @@
     <module>bundles/worker/runtime-docker</module>
     <module>bundles/worker/runtime-process</module>
     <module>bundles/worker/volume-local</module>
+    <module>bundles/interfaces/access</module>
     <module>bundles/interfaces/shell</module>
     <module>bundles/interfaces/compose</module>
     <module>bundles/interfaces/docker-json</module>
@@ -313,6 +314,11 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.access</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

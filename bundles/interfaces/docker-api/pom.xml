@@ -40,6 +40,10 @@
       <groupId>org.skep</groupId>
       <artifactId>org.skep.shell</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.access</artifactId>
+    </dependency>
 
     <dependency>
       <groupId>org.skep</groupId>

@@ -11,8 +11,8 @@ import java.security.KeyPair;
 import java.security.PublicKey;
 import org.apache.sshd.common.config.keys.AuthorizedKeyEntry;
 import org.apache.sshd.common.config.keys.PublicKeyEntryResolver;
-import org.skep.shell.keys.JdkEd25519;
-import org.skep.shell.keys.KeyFiles;
+import org.skep.access.keys.JdkEd25519;
+import org.skep.access.keys.KeyFiles;
 
 /** The SSH address and keys for connecting to the daemon that owns a state directory. */
 record DaemonAddress(InetSocketAddress address, KeyPair clientKey, PublicKey hostKey) {

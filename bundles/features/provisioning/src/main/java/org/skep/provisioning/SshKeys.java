@@ -22,7 +22,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.file.TextLines;
 import org.skep.shell.commands.feature.SshOptions;
-import org.skep.shell.keys.JdkEd25519;
+import org.skep.access.keys.JdkEd25519;
 
 /** Loads the user's private keys. */
 final class SshKeys {

@@ -9,7 +9,7 @@ import java.util.List;
 import org.apache.sshd.common.signature.BuiltinSignatures;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.skep.shell.keys.JdkEd25519;
+import org.skep.access.keys.JdkEd25519;
 
 class HostKeyVerifierTest {
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.command.Outcome;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeSession;
-import org.skep.shell.keys.JdkEd25519;
+import org.skep.access.keys.JdkEd25519;
 
 /** The host is an SSH server in this JVM. */
 @Timeout(60)

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.SkepException;
 import org.skep.shell.commands.feature.SshOptions;
 import org.skep.shell.commands.testing.FakeSession;
-import org.skep.shell.keys.JdkEd25519;
-import org.skep.shell.keys.KeyFiles;
+import org.skep.access.keys.JdkEd25519;
+import org.skep.access.keys.KeyFiles;
 import picocli.CommandLine;
 
 /** The host is an SSH server in this JVM that has two types of host key and rejects every login. */

@@ -30,8 +30,8 @@ import org.skep.dashboard.snapshot.ClusterSnapshot;
 import org.skep.http.Exchange;
 import org.skep.protocol.Names;
 import org.skep.shell.budget.MemoryBudget;
-import org.skep.shell.users.Login;
-import org.skep.shell.users.NodeUsers;
+import org.skep.access.users.Login;
+import org.skep.access.users.NodeUsers;
 import org.skep.shell.visit.Lines;
 import org.skep.template.Json;
 

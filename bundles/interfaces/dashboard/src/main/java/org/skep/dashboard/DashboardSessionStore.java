@@ -14,7 +14,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
-import org.skep.shell.users.Login;
+import org.skep.access.users.Login;
 
 /**
  * The dashboard's single-use sign-in tokens and sessions. They are {@link SharedSessions} if possible, and otherwise in

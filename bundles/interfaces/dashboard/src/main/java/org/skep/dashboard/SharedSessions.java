@@ -29,7 +29,7 @@ import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.api.util.Sha256;
 import org.skep.api.util.Threads;
-import org.skep.shell.users.Login;
+import org.skep.access.users.Login;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

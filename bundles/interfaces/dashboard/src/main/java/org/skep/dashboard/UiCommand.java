@@ -19,8 +19,8 @@ import org.skep.api.monitor.DashboardRoute;
 import org.skep.daemon.Endpoint;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.shell.users.Login;
-import org.skep.shell.users.LoginSession;
+import org.skep.access.users.Login;
+import org.skep.access.users.LoginSession;
 import picocli.CommandLine.Command;
 
 /** The {@code ui} command, which prints a sign-in URL for the dashboard. */

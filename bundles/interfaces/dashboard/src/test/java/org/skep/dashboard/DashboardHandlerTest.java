@@ -45,10 +45,10 @@ import org.skep.control.plugin.PluginServices;
 import org.skep.http.server.BlockingHttpServer;
 import org.skep.protocol.control.Content;
 import org.skep.shell.budget.MemoryBudget;
-import org.skep.shell.users.FileUsers;
-import org.skep.shell.users.Login;
-import org.skep.shell.users.NodeUsers;
-import org.skep.shell.users.UserKey;
+import org.skep.access.users.FileUsers;
+import org.skep.access.users.Login;
+import org.skep.access.users.NodeUsers;
+import org.skep.access.users.UserKey;
 import org.skep.shell.visit.Lines;
 import org.skep.shell.visit.Visitor;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
-import org.skep.shell.users.Login;
+import org.skep.access.users.Login;
 
 class DashboardSessionStoreTest {
 

@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
-import org.skep.shell.users.Login;
+import org.skep.access.users.Login;
 import org.skep.testkit.TestSwarm;
 
 /** Tests the sessions of two managers. */

@@ -18,7 +18,7 @@ import org.skep.api.file.IoReasons;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.shell.users.FileUsers;
+import org.skep.access.users.FileUsers;
 import picocli.CommandLine.Command;
 
 /** {@code context}: prints the command that creates a Docker context for the endpoint and user of this session. */

@@ -23,7 +23,7 @@ import org.skep.control.access.Principal;
 import org.skep.control.access.UserRules;
 import org.skep.protocol.control.RollbackStackRequest;
 import org.skep.protocol.control.StackChangeList;
-import org.skep.shell.users.NodeUsers;
+import org.skep.access.users.NodeUsers;
 import org.skep.shell.visit.Lines;
 import org.skep.shell.visit.Visitor;
 

@@ -7,9 +7,9 @@ import java.util.regex.Pattern;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.shell.commands.TextFile;
-import org.skep.shell.users.Ssh2PublicKey;
-import org.skep.shell.users.UserKey;
-import org.skep.shell.users.Users;
+import org.skep.access.users.Ssh2PublicKey;
+import org.skep.access.users.UserKey;
+import org.skep.access.users.Users;
 
 /**
  * A public key from the command line or from a file.

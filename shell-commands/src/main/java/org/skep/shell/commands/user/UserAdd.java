@@ -17,7 +17,7 @@ import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StandardInput;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.shell.users.User;
+import org.skep.access.users.User;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

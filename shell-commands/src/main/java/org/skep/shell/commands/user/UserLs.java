@@ -13,8 +13,8 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.shell.users.NodeUsers;
-import org.skep.shell.users.User;
+import org.skep.access.users.NodeUsers;
+import org.skep.access.users.User;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

@@ -18,10 +18,10 @@ import org.skep.protocol.access.SwarmUser;
 import org.skep.protocol.access.UserChange;
 import org.skep.protocol.access.UserChangeResult;
 import org.skep.protocol.access.UserLimits;
-import org.skep.shell.users.NodeUsers;
-import org.skep.shell.users.User;
-import org.skep.shell.users.UserKey;
-import org.skep.shell.users.Users;
+import org.skep.access.users.NodeUsers;
+import org.skep.access.users.User;
+import org.skep.access.users.UserKey;
+import org.skep.access.users.Users;
 
 /**
  * Manages users. A local user exists only on this node, and a swarm user is stored in the cluster state. If both have

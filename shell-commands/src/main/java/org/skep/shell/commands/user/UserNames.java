@@ -6,8 +6,8 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.command.Candidates;
-import org.skep.shell.users.NodeUsers;
-import org.skep.shell.users.User;
+import org.skep.access.users.NodeUsers;
+import org.skep.access.users.User;
 
 /** The names of the shell's users. */
 @Component(service = Candidates.class)

@@ -32,12 +32,12 @@ import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.FakeSwarm;
-import org.skep.shell.keys.KeyFiles;
-import org.skep.shell.users.FileUsers;
-import org.skep.shell.users.Login;
-import org.skep.shell.users.NodeUsers;
-import org.skep.shell.users.User;
-import org.skep.shell.users.UserKey;
+import org.skep.access.keys.KeyFiles;
+import org.skep.access.users.FileUsers;
+import org.skep.access.users.Login;
+import org.skep.access.users.NodeUsers;
+import org.skep.access.users.User;
+import org.skep.access.users.UserKey;
 
 class UserCommandsTest {
 

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jline.terminal.Terminal;
 import org.skep.api.command.StillRunning;
-import org.skep.shell.audit.Audit;
+import org.skep.access.audit.Audit;
 import org.skep.shell.channel.ClientEnvironment;
 import org.skep.shell.channel.RemoteTerminal;
 import org.skep.shell.line.ShellLine;

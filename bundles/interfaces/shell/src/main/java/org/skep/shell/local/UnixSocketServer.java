@@ -25,12 +25,12 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.command.Role;
 import org.skep.api.file.IoReasons;
 import org.skep.api.node.NodeConfig;
-import org.skep.shell.audit.Audit;
-import org.skep.shell.audit.AuditEvent;
+import org.skep.access.audit.Audit;
+import org.skep.access.audit.AuditEvent;
 import org.skep.shell.run.Shell;
 import org.skep.shell.session.SessionIdentity;
-import org.skep.shell.users.FileUsers;
-import org.skep.shell.users.Login;
+import org.skep.access.users.FileUsers;
+import org.skep.access.users.Login;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import org.skep.shell.audit.Audit;
+import org.skep.access.audit.Audit;
 import org.skep.shell.line.ShellLine;
 import org.skep.shell.session.SessionIdentity;
 import org.skep.shell.session.ShellSession;

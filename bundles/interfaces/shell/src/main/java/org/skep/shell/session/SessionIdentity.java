@@ -3,7 +3,7 @@ package org.skep.shell.session;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.skep.api.command.Role;
-import org.skep.shell.users.Login;
+import org.skep.access.users.Login;
 
 /**
  * The authenticated user of a session.

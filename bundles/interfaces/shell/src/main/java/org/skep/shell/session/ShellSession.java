@@ -23,11 +23,11 @@ import org.skep.api.file.FileContent;
 import org.skep.api.file.IoReasons;
 import org.skep.api.util.RequestMemory;
 import org.skep.control.access.Principal;
-import org.skep.shell.audit.Audit;
-import org.skep.shell.audit.AuditEvent;
+import org.skep.access.audit.Audit;
+import org.skep.access.audit.AuditEvent;
 import org.skep.shell.line.LineInput;
-import org.skep.shell.users.Login;
-import org.skep.shell.users.LoginSession;
+import org.skep.access.users.Login;
+import org.skep.access.users.LoginSession;
 
 /** The session that commands run in. Pipes and scripts run in copies that have different streams but share state. */
 public final class ShellSession implements LoginSession {

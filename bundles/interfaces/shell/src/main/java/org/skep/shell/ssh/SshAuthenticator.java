@@ -17,12 +17,12 @@ import org.apache.sshd.common.session.SessionListener;
 import org.apache.sshd.server.auth.pubkey.AuthorizedKeyEntriesPublickeyAuthenticator;
 import org.apache.sshd.server.auth.pubkey.PublickeyAuthenticator;
 import org.apache.sshd.server.session.ServerSession;
-import org.skep.shell.audit.Audit;
-import org.skep.shell.audit.AuditEvent;
+import org.skep.access.audit.Audit;
+import org.skep.access.audit.AuditEvent;
 import org.skep.shell.session.SessionIdentity;
-import org.skep.shell.users.FileUsers;
-import org.skep.shell.users.Login;
-import org.skep.shell.users.NodeUsers;
+import org.skep.access.users.FileUsers;
+import org.skep.access.users.Login;
+import org.skep.access.users.NodeUsers;
 
 /** Authenticates SSH public keys, and records logins, logouts and failed logins in the audit log. */
 final class SshAuthenticator implements PublickeyAuthenticator, SessionListener {

@@ -29,11 +29,11 @@ import org.skep.daemon.Daemon;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.util.Threads;
 import org.skep.http.HttpServer;
-import org.skep.shell.audit.Audit;
-import org.skep.shell.keys.KeyFiles;
+import org.skep.access.audit.Audit;
+import org.skep.access.keys.KeyFiles;
 import org.skep.shell.run.Shell;
-import org.skep.shell.users.FileUsers;
-import org.skep.shell.users.NodeUsers;
+import org.skep.access.users.FileUsers;
+import org.skep.access.users.NodeUsers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -31,7 +31,7 @@ import org.apache.sshd.server.auth.pubkey.UserAuthPublicKeyFactory;
 import org.apache.sshd.server.forward.RejectAllForwardingFilter;
 import org.apache.sshd.server.global.NoMoreSessionsHandler;
 import org.apache.sshd.server.session.ServerSession;
-import org.skep.shell.keys.JdkEd25519;
+import org.skep.access.keys.JdkEd25519;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.command.StackScope;
 import org.skep.api.node.NodeConfig;
 import org.skep.shell.FakeCommands;
-import org.skep.shell.audit.AuditLog;
+import org.skep.access.audit.AuditLog;
 import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.run.Shell;
 

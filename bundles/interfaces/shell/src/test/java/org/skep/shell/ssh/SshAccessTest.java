@@ -33,10 +33,10 @@ import org.skep.api.command.Role;
 import org.skep.api.command.StackScope;
 import org.skep.api.node.NodeConfig;
 import org.skep.shell.budget.MemoryBudget;
-import org.skep.shell.keys.KeyFiles;
+import org.skep.access.keys.KeyFiles;
 import org.skep.shell.run.Shell;
-import org.skep.shell.users.NodeUsers;
-import org.skep.shell.users.UserKey;
+import org.skep.access.users.NodeUsers;
+import org.skep.access.users.UserKey;
 
 /** Tests authentication, authorization and limits of the SSH server. */
 class SshAccessTest extends SshServerSetup {

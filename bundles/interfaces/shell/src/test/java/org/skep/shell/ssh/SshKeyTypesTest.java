@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.command.Role;
-import org.skep.shell.users.UserKey;
+import org.skep.access.users.UserKey;
 
 class SshKeyTypesTest extends SshServerSetup {
 

@@ -17,8 +17,8 @@ import org.skep.api.command.Role;
 import org.skep.http.Caller;
 import org.skep.http.HttpServer;
 import org.skep.http.SocketListener;
-import org.skep.shell.users.NodeUsers;
-import org.skep.shell.users.RoleWatcher;
+import org.skep.access.users.NodeUsers;
+import org.skep.access.users.RoleWatcher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -16,7 +16,7 @@ import org.skep.daemon.Daemon;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.util.Threads;
 import org.skep.http.HttpServer;
-import org.skep.shell.users.NodeUsers;
+import org.skep.access.users.NodeUsers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

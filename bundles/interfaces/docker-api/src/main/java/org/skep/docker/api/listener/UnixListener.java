@@ -11,7 +11,7 @@ import org.skep.http.Caller;
 import org.skep.http.HttpServer;
 import org.skep.http.SocketConnection;
 import org.skep.http.SocketListener;
-import org.skep.shell.users.FileUsers;
+import org.skep.access.users.FileUsers;
 
 /**
  * Serves the Docker API on a Unix socket. File permissions control access. Every client acts as the admin user

@@ -47,8 +47,8 @@ import org.skep.pki.x509.Pem;
 import org.skep.protocol.AccessFiles;
 import org.skep.protocol.access.NodeAccess;
 import org.skep.protocol.access.SwarmAccess;
-import org.skep.shell.users.FileUsers;
-import org.skep.shell.users.NodeUsers;
+import org.skep.access.users.FileUsers;
+import org.skep.access.users.NodeUsers;
 
 /** Tests client authentication. No handler is registered, so an accepted request gets a 404. */
 @Timeout(60)

@@ -1,7 +1,0 @@
-package org.skep.shell.audit;
-
-/** Records audit events. Never throws, because a full disk must not lock the operator out. */
-public interface Audit {
-
-    void record(AuditEvent event);
-}
