@@ -36,7 +36,6 @@
     <module>bundles/manager/allocator</module>
     <module>bundles/manager/scheduler</module>
     <module>bundles/manager/dispatcher</module>
-    <module>bundles/manager/images</module>
     <module>bundles/manager/node</module>
     <module>bundles/worker/agent</module>
     <module>bundles/worker/runtime-docker</module>
@@ -50,6 +49,7 @@
     <module>bundles/interfaces/dashboard</module>
     <module>bundles/interfaces/metrics</module>
     <module>bundles/interfaces/plugin-host</module>
+    <module>bundles/interfaces/command-support</module>
     <module>bundles/features/events</module>
     <module>bundles/features/logs</module>
     <module>bundles/features/volumes</module>
@@ -61,6 +61,7 @@
     <module>bundles/features/history</module>
     <module>bundles/features/alerts</module>
     <module>shell-commands</module>
+    <module>bundles/features/images</module>
     <module>bundles/features/builds</module>
     <module>bundles/features/compose-projects</module>
     <module>bundles/features/migration</module>
@@ -314,6 +315,11 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.command.support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

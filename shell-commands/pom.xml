@@ -65,15 +65,15 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
-      <artifactId>org.skep.images</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.skep</groupId>
       <artifactId>org.skep.backup.file</artifactId>
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
       <artifactId>org.skep.access</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.command.support</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -14,7 +14,12 @@
   <dependencies>
     <dependency>
       <groupId>org.skep</groupId>
+      <artifactId>org.skep.command.support</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
       <artifactId>org.skep.shell.commands</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>

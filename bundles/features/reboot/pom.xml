@@ -34,7 +34,7 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
-      <artifactId>org.skep.shell.commands</artifactId>
+      <artifactId>org.skep.command.support</artifactId>
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>

@@ -42,7 +42,12 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
+      <artifactId>org.skep.command.support</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
       <artifactId>org.skep.shell.commands</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>

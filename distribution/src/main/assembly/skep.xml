@@ -195,6 +195,7 @@
       <useTransitiveFiltering>false</useTransitiveFiltering>
       <includes>
         <include>org.skep:org.skep.shell.commands</include>
+        <include>org.skep:org.skep.command.support</include>
         <include>org.skep:org.skep.access</include>
         <include>org.skep:org.skep.jobs</include>
         <include>org.skep:org.skep.image.updates</include>

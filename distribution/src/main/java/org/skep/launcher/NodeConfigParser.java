@@ -19,14 +19,14 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.skep.daemon.MavenRepository;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.NodeConfig.ApiEndpoints;
 import org.skep.api.node.NodeConfig.Backups;
 import org.skep.api.node.NodeConfig.LogLevel;
 import org.skep.api.node.NodeConfig.RuntimeChoice;
-import org.skep.daemon.RebootCommand;
 import org.skep.api.text.Durations;
+import org.skep.daemon.MavenRepository;
+import org.skep.daemon.RebootCommand;
 
 /** Validates the settings and converts them to a {@link NodeConfig}. All values are validated here. */
 final class NodeConfigParser {

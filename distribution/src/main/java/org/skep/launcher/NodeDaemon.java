@@ -16,15 +16,15 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
+import org.skep.api.node.NodeConfig;
+import org.skep.api.runtime.NodeRuntime;
 import org.skep.daemon.Daemon;
 import org.skep.daemon.DaemonInstance;
+import org.skep.daemon.DisabledBundles;
 import org.skep.daemon.LogLevelControl;
 import org.skep.daemon.MavenRepository;
-import org.skep.api.node.NodeConfig;
 import org.skep.daemon.RebootCommand;
 import org.skep.daemon.SkepVersions;
-import org.skep.api.runtime.NodeRuntime;
-import org.skep.daemon.DisabledBundles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

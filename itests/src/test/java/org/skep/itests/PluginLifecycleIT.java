@@ -18,8 +18,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
-import org.skep.daemon.SwarmBundles;
 import org.skep.api.volume.VolumeDriver;
+import org.skep.daemon.SwarmBundles;
 
 /** Changes a driver and its library in a running framework. The container requires a public class. */
 @ExtendWith(FelixExtension.class)

@@ -30,14 +30,14 @@ import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.condition.Condition;
 import org.skep.api.SkepException;
-import org.skep.daemon.Daemon;
-import org.skep.daemon.DaemonInstance;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.Roles;
 import org.skep.api.testing.FreePort;
 import org.skep.control.Control;
 import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Principal;
+import org.skep.daemon.Daemon;
+import org.skep.daemon.DaemonInstance;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.NodeSpec;
 

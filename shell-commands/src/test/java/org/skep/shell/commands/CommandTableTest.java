@@ -6,12 +6,13 @@ class CommandTableTest extends CommandTable {
 
     private static final String TABLE = """
             ADMIN     backup check
-            ADMIN     image credentials
             ADMIN     node demote
             ADMIN     node drain
             ADMIN     node promote
             ADMIN     node rm, node remove
             ADMIN     node update
+            ADMIN     plugin disable
+            ADMIN     plugin enable
             ADMIN     plugin install
             ADMIN     plugin new
             ADMIN     plugin purge
@@ -35,9 +36,6 @@ class CommandTableTest extends CommandTable {
             OPERATOR  config rm, config remove
             OPERATOR  config rollback
             OPERATOR  config update
-            OPERATOR  image load
-            OPERATOR  image prune
-            OPERATOR  image rm, image remove
             OPERATOR  login
             OPERATOR  logout
             OPERATOR  network connect
@@ -69,7 +67,6 @@ class CommandTableTest extends CommandTable {
             VIEWER    config ls, config list
             VIEWER    context
             VIEWER    events
-            VIEWER    image ls, image list
             VIEWER    info
             VIEWER    network check
             VIEWER    network inspect

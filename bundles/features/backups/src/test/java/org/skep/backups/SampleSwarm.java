@@ -3,6 +3,7 @@ package org.skep.backups;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.skep.backup.file.Backup;
 import org.skep.backups.repository.BackupContent;
 import org.skep.backups.state.SavedState;
 import org.skep.backups.state.SavedVolume;
@@ -12,7 +13,6 @@ import org.skep.protocol.TaskSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.store.ObjectChange;
-import org.skep.backup.file.Backup;
 
 /** Builds the objects of a swarm, and a backup of that swarm. */
 public final class SampleSwarm {

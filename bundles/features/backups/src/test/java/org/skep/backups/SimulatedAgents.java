@@ -37,9 +37,9 @@ import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeQuery;
 import org.skep.protocol.volume.VolumeReport;
 import org.skep.protocol.volume.VolumeSnapshot;
+import org.skep.rules.volume.VolumeUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
-import org.skep.rules.volume.VolumeUse;
 import org.skep.testkit.FakeNodeQueries;
 
 /** The agents and disks of a {@link SimulatedSwarm}. A task writes its host's name to each empty volume that it mounts. */

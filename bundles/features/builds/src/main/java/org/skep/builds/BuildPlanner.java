@@ -15,10 +15,10 @@ import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ImageBuild;
 import org.skep.api.runtime.NodeImages;
+import org.skep.command.support.feature.BuildOverrides;
 import org.skep.compose.Build;
 import org.skep.compose.Service;
 import org.skep.protocol.ImageName;
-import org.skep.shell.commands.feature.BuildOverrides;
 
 /** Orders the builds of a project, so that each build sees the results that it depends on. Use an instance once. */
 final class BuildPlanner {

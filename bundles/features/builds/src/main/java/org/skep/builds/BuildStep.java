@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.skep.api.runtime.ImageBuild;
 import org.skep.api.runtime.NodeImages;
-import org.skep.shell.commands.stack.ProjectEngine;
+import org.skep.command.support.stack.ProjectEngine;
 
 /**
  * One build, which all services with the same definition share.

@@ -10,9 +10,9 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.skep.api.runtime.ResolvedImage;
 import org.skep.api.runtime.SwarmImageName;
-import org.skep.images.StoredBuild;
-import org.skep.images.SwarmBuilds;
-import org.skep.shell.commands.stack.ProjectEngine;
+import org.skep.command.support.feature.StoredBuild;
+import org.skep.command.support.feature.SwarmBuilds;
+import org.skep.command.support.stack.ProjectEngine;
 
 /**
  * The earlier builds of a stack. Builds are not reproducible, and each manager has its own engine, so a build whose

@@ -14,14 +14,14 @@ import org.skep.api.command.StackScope;
 import org.skep.api.runtime.ImagePusher;
 import org.skep.api.runtime.NodeImages;
 import org.skep.api.runtime.ResolvedImage;
+import org.skep.command.support.feature.BuildOverrides;
+import org.skep.command.support.feature.ImageBuilder;
+import org.skep.command.support.feature.SwarmBuilds;
+import org.skep.command.support.stack.ProjectEngine;
 import org.skep.compose.ExtractedProject;
 import org.skep.compose.Project;
 import org.skep.compose.Service;
 import org.skep.control.Control;
-import org.skep.images.SwarmBuilds;
-import org.skep.shell.commands.feature.BuildOverrides;
-import org.skep.shell.commands.feature.ImageBuilder;
-import org.skep.shell.commands.stack.ProjectEngine;
 
 /** Builds the images of Compose projects and stacks in this node's Docker Engine. */
 @Component

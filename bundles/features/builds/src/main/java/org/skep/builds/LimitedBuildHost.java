@@ -8,9 +8,9 @@ import org.skep.api.SkepException;
 import org.skep.api.command.StackScope;
 import org.skep.api.runtime.ImageBuild;
 import org.skep.api.runtime.NodeImages;
+import org.skep.command.support.stack.StackImages;
 import org.skep.compose.Build;
 import org.skep.control.HostAccessGuard;
-import org.skep.shell.commands.stack.StackImages;
 
 /**
  * Builds the stack of a user who is limited to stacks. The engine is shared with other stacks, so a build must not read

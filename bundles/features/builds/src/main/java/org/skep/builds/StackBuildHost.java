@@ -9,11 +9,11 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.file.IoReasons;
 import org.skep.api.runtime.SwarmImageName;
+import org.skep.command.support.stack.StackImages;
 import org.skep.compose.Build;
 import org.skep.compose.ExtractedProject;
 import org.skep.compose.Project;
 import org.skep.control.access.Permission;
-import org.skep.shell.commands.stack.StackImages;
 
 /**
  * Builds a stack from its files on this host or in an archive, under names in the swarm's registry.

@@ -9,13 +9,13 @@ import org.skep.api.SkepException;
 import org.skep.api.runtime.NodeImages;
 import org.skep.api.runtime.ResolvedImage;
 import org.skep.api.runtime.SwarmImageName;
+import org.skep.command.support.feature.BuildOverrides;
+import org.skep.command.support.feature.StoredBuild;
+import org.skep.command.support.feature.SwarmBuilds;
+import org.skep.command.support.stack.ProjectEngine;
+import org.skep.command.support.stack.StackImages;
 import org.skep.compose.ExtractedProject;
 import org.skep.compose.Project;
-import org.skep.images.StoredBuild;
-import org.skep.images.SwarmBuilds;
-import org.skep.shell.commands.feature.BuildOverrides;
-import org.skep.shell.commands.stack.ProjectEngine;
-import org.skep.shell.commands.stack.StackImages;
 
 /**
  * Builds the images of a stack on this node, and stores them in the swarm.

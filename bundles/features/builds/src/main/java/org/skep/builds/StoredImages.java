@@ -6,8 +6,8 @@ import org.skep.api.SkepException;
 import org.skep.api.runtime.ImagePusher;
 import org.skep.api.runtime.ResolvedImage;
 import org.skep.api.runtime.SwarmImageName;
+import org.skep.command.support.stack.ProjectEngine;
 import org.skep.control.Images;
-import org.skep.shell.commands.stack.ProjectEngine;
 
 /** The built images in the swarm's registry. */
 record StoredImages(Images registry, ImagePusher pusher, ProjectEngine engine) {

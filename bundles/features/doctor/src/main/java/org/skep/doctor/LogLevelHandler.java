@@ -3,10 +3,10 @@ package org.skep.doctor;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import org.skep.daemon.LogLevelControl;
 import org.skep.api.node.NodeConfig.LogLevel;
 import org.skep.api.swarm.NodeQuery;
 import org.skep.api.swarm.NodeQueryHandler;
+import org.skep.daemon.LogLevelControl;
 
 /** Sets this daemon's log level. */
 @Component(service = {LogLevelHandler.class, NodeQueryHandler.class})

@@ -9,9 +9,9 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.node.NodeConfig.LogLevel;
+import org.skep.command.support.completion.NodeNames;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.shell.commands.completion.NodeNames;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import org.skep.api.SkepException;
-import org.skep.shell.commands.progress.WaitLoop;
+import org.skep.command.support.progress.WaitLoop;
 
 /** Repeats checks and requests until they succeed or time out. */
 record Poller(InstantSource clock, Sleeper sleeper) {

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.api.network.Cidr;
-import org.skep.daemon.Endpoint;
 import org.skep.control.SwarmLifecycle;
+import org.skep.daemon.Endpoint;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.NodeSpec;
 

@@ -10,8 +10,8 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.node.EngineAddress;
 import org.skep.api.node.NodeConfig;
+import org.skep.command.support.feature.EngineWarning;
 import org.skep.http.client.EngineCall;
-import org.skep.shell.commands.feature.EngineWarning;
 
 /** The warning of {@code info} about an engine that is in a Docker swarm. */
 @Component

@@ -9,11 +9,11 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.node.NodeConfig;
+import org.skep.command.support.feature.NodeUninstaller;
+import org.skep.command.support.feature.SshOptions;
 import org.skep.control.Control;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
-import org.skep.shell.commands.feature.NodeUninstaller;
-import org.skep.shell.commands.feature.SshOptions;
 
 /**
  * Removes Skep and its state from hosts that {@code node create} provisioned, and removes those hosts' nodes from the

@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.command.support.node.NodeEdits;
+import org.skep.command.support.progress.WaitLoop;
 import org.skep.control.Control;
 import org.skep.protocol.NodeRole;
-import org.skep.shell.commands.node.NodeEdits;
-import org.skep.shell.commands.progress.WaitLoop;
 
 /**
  * Stores the SSH address of a provisioned node in a label, and promotes the node if requested.

@@ -17,12 +17,12 @@ import org.apache.sshd.common.config.keys.OpenSshCertificate;
 import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.apache.sshd.common.config.keys.PublicKeyEntryResolver;
 import org.apache.sshd.common.util.security.SecurityUtils;
+import org.skep.access.keys.JdkEd25519;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.file.TextLines;
-import org.skep.shell.commands.feature.SshOptions;
-import org.skep.access.keys.JdkEd25519;
+import org.skep.command.support.feature.SshOptions;
 
 /** Loads the user's private keys. */
 final class SshKeys {

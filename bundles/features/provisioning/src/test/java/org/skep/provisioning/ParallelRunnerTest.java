@@ -24,10 +24,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.access.keys.JdkEd25519;
 import org.skep.api.command.Outcome;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeSession;
-import org.skep.access.keys.JdkEd25519;
 
 /** The host is an SSH server in this JVM. */
 @Timeout(60)

@@ -24,9 +24,6 @@ import org.skep.protocol.placement.SlotHealth;
 import org.skep.protocol.placement.SlotHealth.State;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.upgrade.UpgradeOrder;
-import org.skep.store.Consensus;
-import org.skep.store.Quorum;
-import org.skep.store.View;
 import org.skep.rules.placement.DrainReplacement;
 import org.skep.rules.placement.Replacement;
 import org.skep.rules.placement.ReplacementCheck;
@@ -34,6 +31,9 @@ import org.skep.rules.placement.Verdict;
 import org.skep.rules.volume.DrainRules;
 import org.skep.rules.volume.VolumeLease;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.Consensus;
+import org.skep.store.Quorum;
+import org.skep.store.View;
 
 /** Finds what the reboot of one node must wait for. Each method returns a clause for users, or empty. */
 record NodeReadiness(View view, Consensus.Status raft, Node node, Instant now) {

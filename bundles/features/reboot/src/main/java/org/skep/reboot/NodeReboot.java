@@ -20,16 +20,16 @@ import org.skep.api.command.Validatable;
 import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
+import org.skep.command.support.Confirmation;
+import org.skep.command.support.completion.NodeNames;
+import org.skep.command.support.progress.WaitLoop;
+import org.skep.command.support.value.GoDurationConverter;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.control.server.ManagerStore;
 import org.skep.protocol.Ids;
 import org.skep.protocol.Node;
-import org.skep.shell.commands.Confirmation;
-import org.skep.shell.commands.completion.NodeNames;
-import org.skep.shell.commands.node.NodeDrain;
-import org.skep.shell.commands.progress.WaitLoop;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -70,7 +70,7 @@ public final class NodeReboot implements ShellCommand, Validatable {
             names = "--timeout",
             paramLabel = "DURATION",
             description = "Maximum time for each drain, reboot and recovery (default 15m)",
-            converter = NodeDrain.TimeoutConverter.class)
+            converter = GoDurationConverter.class)
     private Duration timeout = Duration.ofMinutes(15);
 
     @Option(names = "--dry-run", description = "Show the plan, without rebooting")

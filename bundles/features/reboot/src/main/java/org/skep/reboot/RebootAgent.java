@@ -19,7 +19,6 @@ import org.skep.agent.support.BootId;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
 import org.skep.api.network.HostNetworking;
-import org.skep.daemon.RebootCommand;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.api.swarm.NodeQuery;
@@ -28,6 +27,7 @@ import org.skep.api.swarm.NodeResources;
 import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.Watch;
+import org.skep.daemon.RebootCommand;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -25,9 +25,9 @@ import org.skep.protocol.value.GoDuration;
 import org.skep.reboot.Reboot.Phase;
 import org.skep.reboot.RebootAgent.Question;
 import org.skep.reboot.RebootAgent.Status;
+import org.skep.rules.volume.DrainRules;
 import org.skep.store.Consensus;
 import org.skep.store.View;
-import org.skep.rules.volume.DrainRules;
 
 /** On the leader, takes the nodes of the stored {@link Reboot} through the phases. Each phase can be repeated. */
 @Component

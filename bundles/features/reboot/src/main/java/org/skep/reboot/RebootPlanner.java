@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.NodeQueries;
+import org.skep.command.support.listing.NaturalOrder;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
 import org.skep.reboot.RebootAgent.Question;
-import org.skep.shell.commands.listing.NaturalOrder;
+import org.skep.rules.placement.DrainPlan;
 import org.skep.store.Consensus;
 import org.skep.store.Quorum;
 import org.skep.store.View;
-import org.skep.rules.placement.DrainPlan;
 
 /** Selects and orders the nodes of a reboot, and describes the plan. */
 record RebootPlanner(View view, Consensus.Status raft, NodeQueries queries) {

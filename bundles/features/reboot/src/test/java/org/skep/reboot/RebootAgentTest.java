@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.network.HostNetworking;
-import org.skep.daemon.RebootCommand;
 import org.skep.api.swarm.NodeResources;
 import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.Watch;
+import org.skep.daemon.RebootCommand;
 import org.skep.reboot.RebootAgent.Order;
 
 class RebootAgentTest {

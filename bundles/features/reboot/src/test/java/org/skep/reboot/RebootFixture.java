@@ -50,10 +50,10 @@ import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.session.Inbox;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.rules.volume.VolumeUse;
 import org.skep.scheduler.Scheduler;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
-import org.skep.rules.volume.VolumeUse;
 import org.skep.testkit.FakeNodeQueries;
 
 /** The leader's real orchestrator and scheduler with the reboot controller, on simulated nodes and a manual clock. */

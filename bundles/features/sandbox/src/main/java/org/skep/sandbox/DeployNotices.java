@@ -11,11 +11,11 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
+import org.skep.command.support.Confirmation;
+import org.skep.command.support.feature.DeployListener;
 import org.skep.protocol.Mount;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.ServiceSpec;
-import org.skep.shell.commands.Confirmation;
-import org.skep.shell.commands.feature.DeployListener;
 
 /** Reports where a deploy in the sandbox differs from a deploy on real hosts, and prints the addresses on localhost. */
 @Component(enabled = false)

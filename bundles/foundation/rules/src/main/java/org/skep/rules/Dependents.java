@@ -1,8 +1,5 @@
 package org.skep.rules;
 
-import org.skep.store.TableIndex;
-import org.skep.store.View;
-
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,6 +23,8 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.protocol.revision.Revision;
+import org.skep.store.TableIndex;
+import org.skep.store.View;
 import org.skep.template.task.TaskTemplates;
 
 /**

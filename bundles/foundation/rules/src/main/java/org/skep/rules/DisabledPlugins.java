@@ -1,7 +1,5 @@
 package org.skep.rules;
 
-import org.skep.store.View;
-
 import com.google.protobuf.Message;
 import java.util.Collection;
 import java.util.List;
@@ -18,6 +16,7 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.plugin.DisabledPlugin;
+import org.skep.store.View;
 
 /** The rules for disabled plug-ins: which objects use a plug-in, and that no object starts to use a disabled one. */
 public record DisabledPlugins(View view) {

@@ -1,10 +1,9 @@
 package org.skep.rules;
 
-import org.skep.store.TableIndex;
-import org.skep.store.View;
-
 import java.util.Optional;
 import org.skep.protocol.Network;
+import org.skep.store.TableIndex;
+import org.skep.store.View;
 
 /** Finds the ingress network without reading the other networks. */
 public final class IngressNetworks {

@@ -1,8 +1,5 @@
 package org.skep.rules;
 
-import org.skep.store.Transaction;
-import org.skep.store.View;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import java.security.MessageDigest;
@@ -24,6 +21,8 @@ import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Times;
 import org.skep.protocol.stack.StackChange;
+import org.skep.store.Transaction;
+import org.skep.store.View;
 
 /**
  * Decides whether the current version of a job has run, and when the job must run again. A version is a

@@ -1,7 +1,5 @@
 package org.skep.rules;
 
-import org.skep.store.View;
-
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.protocol.ContainerSpec;
@@ -10,6 +8,7 @@ import org.skep.protocol.Secret;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.reach.ReachRequest;
+import org.skep.store.View;
 
 /**
  * Adds registry credentials to a task when it is sent to a node. Stored services and tasks contain no credentials, so

@@ -1,9 +1,5 @@
 package org.skep.rules;
 
-import org.skep.store.Transaction;
-import org.skep.store.Kind;
-import org.skep.store.View;
-
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +11,9 @@ import org.skep.protocol.revision.ReleaseRecord;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.store.Kind;
+import org.skep.store.Transaction;
+import org.skep.store.View;
 
 /**
  * The revision history of services and stacks. It keeps the newest {@value #MAX_REVISIONS} specs, including the current

@@ -1,8 +1,5 @@
 package org.skep.rules;
 
-import org.skep.store.TableIndex;
-import org.skep.store.View;
-
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -22,6 +19,8 @@ import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
+import org.skep.store.TableIndex;
+import org.skep.store.View;
 
 /** Decides which specifications of services serve, and which specifications a rollback needs. */
 public final class SpecsInUse {

@@ -1,7 +1,5 @@
 package org.skep.rules;
 
-import org.skep.store.View;
-
 import java.time.Instant;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -26,6 +24,7 @@ import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.protocol.placement.StaleStatus;
+import org.skep.store.View;
 
 /**
  * Evaluates service dependencies ({@code depends_on}). The result is derived from the store, so the order also applies

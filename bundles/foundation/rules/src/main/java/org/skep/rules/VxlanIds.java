@@ -1,13 +1,12 @@
 package org.skep.rules;
 
-import org.skep.store.TableIndex;
-import org.skep.store.View;
-
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.api.network.NetworkOptions;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Network;
+import org.skep.store.TableIndex;
+import org.skep.store.View;
 
 /** Finds networks by their VXLAN ID. */
 public record VxlanIds(View view) {

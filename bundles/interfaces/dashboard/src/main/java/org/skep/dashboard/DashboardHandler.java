@@ -19,6 +19,8 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.skep.access.users.Login;
+import org.skep.access.users.NodeUsers;
 import org.skep.api.SkepException;
 import org.skep.api.command.StackScope;
 import org.skep.api.monitor.DashboardRoute;
@@ -30,8 +32,6 @@ import org.skep.dashboard.snapshot.ClusterSnapshot;
 import org.skep.http.Exchange;
 import org.skep.protocol.Names;
 import org.skep.shell.budget.MemoryBudget;
-import org.skep.access.users.Login;
-import org.skep.access.users.NodeUsers;
 import org.skep.shell.visit.Lines;
 import org.skep.template.Json;
 

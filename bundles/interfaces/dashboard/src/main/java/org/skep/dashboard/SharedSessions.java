@@ -20,6 +20,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.skep.access.users.Login;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.Resource;
@@ -29,7 +30,6 @@ import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.api.util.Sha256;
 import org.skep.api.util.Threads;
-import org.skep.access.users.Login;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

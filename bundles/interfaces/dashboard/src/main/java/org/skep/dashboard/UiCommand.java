@@ -8,6 +8,8 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.access.users.Login;
+import org.skep.access.users.LoginSession;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
@@ -16,11 +18,9 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
 import org.skep.api.monitor.DashboardRoute;
-import org.skep.daemon.Endpoint;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.access.users.Login;
-import org.skep.access.users.LoginSession;
+import org.skep.daemon.Endpoint;
 import picocli.CommandLine.Command;
 
 /** The {@code ui} command, which prints a sign-in URL for the dashboard. */

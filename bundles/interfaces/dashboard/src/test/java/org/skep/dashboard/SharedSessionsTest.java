@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.skep.api.SkepException;
 import org.skep.access.users.Login;
+import org.skep.api.SkepException;
 import org.skep.testkit.TestSwarm;
 
 /** Tests the sessions of two managers. */

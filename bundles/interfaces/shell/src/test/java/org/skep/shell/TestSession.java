@@ -9,15 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.skep.access.audit.AuditEvent;
+import org.skep.access.users.Login;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.StackScope;
-import org.skep.access.audit.AuditEvent;
 import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.run.Shell;
 import org.skep.shell.session.SessionIdentity;
 import org.skep.shell.session.ShellSession;
-import org.skep.access.users.Login;
 
 /** Runs command lines as a given user and captures their output. */
 public final class TestSession {

@@ -20,10 +20,10 @@ import org.skep.protocol.IPAMOptions;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
+import org.skep.rules.VxlanIds;
 import org.skep.store.TableIndex;
 import org.skep.store.Transaction;
 import org.skep.store.View;
-import org.skep.rules.VxlanIds;
 
 /** Sets the driver state of networks, and allocates a subnet and a VXLAN ID (VNI) to overlay networks. */
 final class NetworkAllocator implements PendingAllocations.ObjectAllocator {

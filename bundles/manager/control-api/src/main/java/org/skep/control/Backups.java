@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.backup.file.Backup;
 import org.skep.protocol.control.ListRequest;
 import org.skep.protocol.control.RestoreObjectsRequest;
 import org.skep.protocol.control.StackChangeList;
@@ -14,7 +15,6 @@ import org.skep.protocol.revision.Requester;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.store.ObjectChange.ObjectCase;
-import org.skep.backup.file.Backup;
 import org.skep.store.inventory.Inventory;
 
 /** Creates and restores backups of the swarm. */

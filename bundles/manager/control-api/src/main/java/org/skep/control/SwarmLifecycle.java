@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.skep.backup.file.Backup;
 import org.skep.daemon.Endpoint;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.NodeSpec;
-import org.skep.backup.file.Backup;
 
 /** Manages this node's swarm membership. Available on every node, including a node that is not in a swarm. */
 public interface SwarmLifecycle {

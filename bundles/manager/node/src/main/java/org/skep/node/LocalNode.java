@@ -16,6 +16,7 @@ import org.skep.api.SkepException;
 import org.skep.api.node.Departure;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.runtime.NodeRuntime;
+import org.skep.backup.file.Backup;
 import org.skep.control.SwarmLifecycle;
 import org.skep.node.address.AddressResolver;
 import org.skep.node.address.HostNetworkInfo;
@@ -38,7 +39,6 @@ import org.skep.store.Consensus;
 import org.skep.store.Proposer;
 import org.skep.store.Store;
 import org.skep.store.StoredLog;
-import org.skep.backup.file.Backup;
 
 /**
  * Implements {@link SwarmLifecycle} for this node. It resumes the node's roles when the daemon starts, and initializes,

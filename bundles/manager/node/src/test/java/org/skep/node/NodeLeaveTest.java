@@ -11,10 +11,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
-import org.skep.daemon.Endpoint;
-import org.skep.daemon.KnownManagers;
 import org.skep.control.Control;
 import org.skep.control.SwarmLifecycle;
+import org.skep.daemon.Endpoint;
+import org.skep.daemon.KnownManagers;
 import org.skep.node.state.StateFiles;
 import org.skep.store.testing.TestStore;
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.skep.backup.file.Backup;
 import org.skep.control.SwarmLifecycle;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Cluster;
@@ -28,7 +29,6 @@ import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.upgrade.Upgrade;
 import org.skep.rules.Revisions;
 import org.skep.store.View;
-import org.skep.backup.file.Backup;
 
 /** Restores a swarm from a backup with a manager, a worker and a service that has an outdated task. */
 class NodeRestoreTest extends LocalNodeFixture {

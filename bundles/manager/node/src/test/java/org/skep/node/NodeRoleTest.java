@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.SkepException;
-import org.skep.daemon.ManagerStart;
-import org.skep.daemon.NodeFacts;
 import org.skep.api.node.NodeIdentity;
 import org.skep.control.SwarmLifecycle;
+import org.skep.daemon.ManagerStart;
+import org.skep.daemon.NodeFacts;
 
 /** Tests how a node follows the role that the managers assign. */
 class NodeRoleTest extends LocalNodeFixture {

@@ -19,6 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.skep.backup.file.BackupFile;
+import org.skep.backup.file.Passphrase;
 import org.skep.control.SwarmLifecycle;
 import org.skep.node.state.KeptStateFiles;
 import org.skep.pki.RootRotation;
@@ -36,8 +38,6 @@ import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.store.SnapshotHeader;
 import org.skep.rpc.UnaryResponse;
 import org.skep.store.StateMachine;
-import org.skep.backup.file.BackupFile;
-import org.skep.backup.file.Passphrase;
 import org.skep.store.generation.Generation;
 
 /** A manager steps down for a later generation, and keeps its state. */

@@ -28,16 +28,16 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.UpdateConfig.UpdateOrder;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.store.Change;
 import org.skep.rules.SpecsInUse;
+import org.skep.rules.volume.DrainRules;
+import org.skep.rules.volume.VolumeUse;
+import org.skep.store.Change;
 import org.skep.store.Store;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
 import org.skep.store.loop.Reconciler;
 import org.skep.store.loop.Timers;
-import org.skep.rules.volume.DrainRules;
-import org.skep.rules.volume.VolumeUse;
 
 /** Reconciles the tasks of each changed service with its spec. */
 final class ServiceReconciler implements Reconciler {

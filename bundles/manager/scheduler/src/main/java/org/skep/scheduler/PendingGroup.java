@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.skep.protocol.Task;
-import org.skep.store.View;
 import org.skep.rules.placement.FilterRejections;
 import org.skep.rules.placement.TaskRequirements;
 import org.skep.rules.volume.DrainRules;
+import org.skep.store.View;
 
 /** The pending tasks of one group, and the reason why they cannot be scheduled. */
 final class PendingGroup {

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import org.skep.protocol.Task;
 import org.skep.protocol.placement.ConstraintRejection;
-import org.skep.scheduler.index.NodeIndex;
-import org.skep.store.View;
 import org.skep.rules.placement.PlacementNode;
 import org.skep.rules.placement.TaskRequirements;
+import org.skep.scheduler.index.NodeIndex;
+import org.skep.store.View;
 
 /**
  * Finds the old tasks that pending tasks replace: tasks with an older spec, and tasks that the constraint enforcer

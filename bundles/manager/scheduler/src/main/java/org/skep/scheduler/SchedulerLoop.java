@@ -19,23 +19,23 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.placement.InvalidConstraintException;
 import org.skep.protocol.session.NodeRequestBroker;
+import org.skep.rules.SpecsInUse;
+import org.skep.rules.StartOrder;
+import org.skep.rules.migration.StateMigration;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.placement.TaskRequirements;
+import org.skep.rules.volume.DrainRules;
+import org.skep.rules.volume.VolumeUse;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.scheduler.selection.NodeSelector;
 import org.skep.scheduler.strategy.StrategyException;
 import org.skep.scheduler.strategy.StrategyRegistry;
 import org.skep.store.Change;
-import org.skep.rules.SpecsInUse;
-import org.skep.rules.StartOrder;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Reconciler;
 import org.skep.store.loop.Timers;
-import org.skep.rules.migration.StateMigration;
-import org.skep.rules.placement.PlacementNode;
-import org.skep.rules.placement.TaskRequirements;
-import org.skep.rules.volume.DrainRules;
-import org.skep.rules.volume.VolumeUse;
 
 /**
  * Assigns pending tasks to nodes. A task that fits nowhere gets the reason in its status, and is retried after changes

@@ -9,14 +9,14 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.volume.DrainRules;
 import org.skep.scheduler.volume.DataPlacement;
 import org.skep.scheduler.volume.RecordEdits;
 import org.skep.store.Store;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
-import org.skep.rules.placement.PlacementNode;
-import org.skep.rules.volume.DrainRules;
 
 /** Collects the decisions of one scheduling pass and commits them. */
 final class SchedulingDecisions {

@@ -6,6 +6,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.skep.protocol.Task;
+import org.skep.rules.placement.FilterRejections;
+import org.skep.rules.placement.NodeFilter;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.placement.TaskRequirements;
+import org.skep.rules.volume.DrainRules;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.scheduler.selection.BestNodeSelector;
@@ -18,11 +23,6 @@ import org.skep.scheduler.strategy.StrategyAdapter;
 import org.skep.scheduler.strategy.StrategyException;
 import org.skep.scheduler.strategy.StrategyRegistry;
 import org.skep.store.View;
-import org.skep.rules.placement.FilterRejections;
-import org.skep.rules.placement.NodeFilter;
-import org.skep.rules.placement.PlacementNode;
-import org.skep.rules.placement.TaskRequirements;
-import org.skep.rules.volume.DrainRules;
 
 /** Creates the node selector for a task group, and explains why no node is suitable. */
 final class TaskPlacer {

@@ -11,6 +11,10 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.Volume;
 import org.skep.protocol.session.NodeRequestBroker;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.placement.TaskRequirements;
+import org.skep.rules.volume.Sources;
+import org.skep.rules.volume.VolumeUse;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.scheduler.volume.DataPlacement;
@@ -22,10 +26,6 @@ import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Loop.Timer;
 import org.skep.store.loop.Timers;
-import org.skep.rules.placement.PlacementNode;
-import org.skep.rules.placement.TaskRequirements;
-import org.skep.rules.volume.Sources;
-import org.skep.rules.volume.VolumeUse;
 
 /** The scheduler's work for tasks with volumes or bind mounts. */
 final class VolumeScheduling {

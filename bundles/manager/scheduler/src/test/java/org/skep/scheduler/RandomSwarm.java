@@ -22,13 +22,13 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.Version;
 import org.skep.protocol.session.Inbox;
+import org.skep.rules.placement.PlacementNode;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.strategy.StrategyRegistry;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.loop.StoreLoop;
-import org.skep.rules.placement.PlacementNode;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
 

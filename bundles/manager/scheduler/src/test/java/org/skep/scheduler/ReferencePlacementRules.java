@@ -11,8 +11,8 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.placement.Constraint;
 import org.skep.protocol.placement.PublishedPorts;
 import org.skep.protocol.placement.PublishedPorts.HostPort;
-import org.skep.store.View;
 import org.skep.rules.placement.PlacementNode;
+import org.skep.store.View;
 
 /** A simple, slow reference implementation of the placement rules, computed directly from the store. */
 final class ReferencePlacementRules {

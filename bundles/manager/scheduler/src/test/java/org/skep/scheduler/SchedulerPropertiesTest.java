@@ -22,6 +22,9 @@ import org.skep.protocol.GenericResource;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.rules.placement.NodeFilter;
+import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.placement.TaskRequirements;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.scheduler.selection.NodeScore;
@@ -29,9 +32,6 @@ import org.skep.scheduler.selection.NodeScorer;
 import org.skep.scheduler.strategy.StrategyAdapter;
 import org.skep.scheduler.strategy.StrategyRegistry;
 import org.skep.store.View;
-import org.skep.rules.placement.NodeFilter;
-import org.skep.rules.placement.PlacementNode;
-import org.skep.rules.placement.TaskRequirements;
 
 /** Checks invariants of the scheduler under random sequences of changes. */
 @Tag("seeded")

@@ -35,10 +35,10 @@ import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeLock;
 import org.skep.protocol.volume.VolumeMove;
-import org.skep.scheduler.volume.DrainMoves;
-import org.skep.store.Kind;
 import org.skep.rules.volume.MountKind;
 import org.skep.rules.volume.Sources;
+import org.skep.scheduler.volume.DrainMoves;
+import org.skep.store.Kind;
 
 /** Tests that tasks go to their data, and that a drain queues moves. Node b has the fewest tasks throughout. */
 class VolumeSchedulingTest extends SchedulerFixture {

@@ -25,12 +25,12 @@ import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.stack.StackChange;
 import org.skep.rules.Revisions;
 import org.skep.rules.SpecsInUse;
-import org.skep.store.Transaction;
-import org.skep.store.View;
-import org.skep.store.inventory.Inventory;
 import org.skep.rules.volume.SourceRecords;
 import org.skep.rules.volume.UnverifiedVolumes;
 import org.skep.rules.volume.VolumeLease;
+import org.skep.store.Transaction;
+import org.skep.store.View;
+import org.skep.store.inventory.Inventory;
 
 /** Exports the cluster state for backups and restores objects from a backup. */
 @Component

@@ -25,9 +25,9 @@ import org.skep.protocol.revision.ReleaseRecord;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.rules.SpecsInUse;
-import org.skep.store.View;
 import org.skep.rules.volume.DrainRules;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /** Decides the result of one release from the services that the release has changed. Not thread-safe. */
 final class ReleaseTracker {

@@ -25,8 +25,8 @@ import org.skep.protocol.revision.ReleaseRecord;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
-import org.skep.stacks.StackObjects.Key;
 import org.skep.rules.SpecsInUse;
+import org.skep.stacks.StackObjects.Key;
 import org.skep.store.View;
 
 /** Computes how to undo the releases after a revision, without undoing the changes that users made independently. */

@@ -24,13 +24,13 @@ import org.skep.protocol.revision.StackRelease.Result;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
-import org.skep.stacks.ReleaseTracker.Verdict;
-import org.skep.stacks.ReleaseUndo.LaterUpdates;
-import org.skep.stacks.StackObjects.Key;
 import org.skep.rules.JobVersions;
 import org.skep.rules.Revisions;
 import org.skep.rules.SpecsInUse;
 import org.skep.rules.StartOrder;
+import org.skep.stacks.ReleaseTracker.Verdict;
+import org.skep.stacks.ReleaseUndo.LaterUpdates;
+import org.skep.stacks.StackObjects.Key;
 import org.skep.store.Transaction;
 
 /** Records a release of a stack within one transaction. Create the writer before the stack's objects change. */

@@ -14,11 +14,11 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.stack.StackChange;
-import org.skep.store.View;
 import org.skep.rules.placement.Replacement;
 import org.skep.rules.placement.ReplacementCheck;
 import org.skep.rules.placement.ServiceReplacement;
 import org.skep.rules.placement.Verdict;
+import org.skep.store.View;
 
 /**
  * Refuses a change of a stack that stops running tasks for replacements that cannot start. A renamed service, a service

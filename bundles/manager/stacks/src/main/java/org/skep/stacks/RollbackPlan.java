@@ -11,9 +11,9 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.rules.JobVersions;
 import org.skep.stacks.ReleaseUndo.LaterUpdates;
 import org.skep.stacks.StackObjects.Key;
-import org.skep.rules.JobVersions;
 import org.skep.store.View;
 
 /** The objects that the rollback of a stack to a revision writes and removes. */

@@ -57,8 +57,8 @@ import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.rules.JobVersions;
 import org.skep.rules.SpecsInUse;
-import org.skep.store.Transaction;
 import org.skep.rules.placement.ServiceReplacement;
+import org.skep.store.Transaction;
 
 /** Creates and updates the objects of a stack within one transaction. */
 public final class StackDeployment {

@@ -46,12 +46,12 @@ import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.rules.Revisions;
+import org.skep.rules.SpecsInUse;
 import org.skep.stacks.ReleaseUndo.LaterUpdates;
 import org.skep.stacks.StackDeployment.Mode;
 import org.skep.stacks.StackObjects.Key;
 import org.skep.store.HeapCost;
-import org.skep.rules.Revisions;
-import org.skep.rules.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 

@@ -23,9 +23,9 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
+import org.skep.rules.SpecsInUse;
 import org.skep.stacks.StackObjects.Key;
 import org.skep.store.Kind;
-import org.skep.rules.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 

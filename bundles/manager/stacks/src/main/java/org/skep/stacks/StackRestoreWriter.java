@@ -33,11 +33,11 @@ import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
-import org.skep.stacks.ReleaseUndo.LaterUpdates;
 import org.skep.rules.Revisions;
 import org.skep.rules.SpecsInUse;
-import org.skep.store.Transaction;
 import org.skep.rules.volume.VolumeLease;
+import org.skep.stacks.ReleaseUndo.LaterUpdates;
+import org.skep.store.Transaction;
 
 /**
  * Returns the services of a stack to a backup. The same transaction makes the volumes wait for their data, so that no

@@ -44,9 +44,9 @@ import org.skep.protocol.control.UpdateContentRequest;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.rules.SpecsInUse;
 import org.skep.stacks.StackOperations.DeployRequest;
 import org.skep.store.Kind;
-import org.skep.rules.SpecsInUse;
 import org.skep.store.testing.ManualLoops;
 
 /** Tests the lifecycle of a stack with a service, a network and a config. */

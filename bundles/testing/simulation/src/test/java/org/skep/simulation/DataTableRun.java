@@ -16,14 +16,14 @@ import org.skep.protocol.Service;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.volume.DataRow;
 import org.skep.protocol.volume.DataRow.Result;
+import org.skep.rules.placement.DataTable;
+import org.skep.rules.volume.Sources;
+import org.skep.rules.volume.VolumeUse;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Data;
 import org.skep.simulation.host.DataObserver;
 import org.skep.simulation.host.Host;
 import org.skep.simulation.manager.Clients;
-import org.skep.rules.placement.DataTable;
-import org.skep.rules.volume.Sources;
-import org.skep.rules.volume.VolumeUse;
 
 /** One generated run, in which the data table is the oracle for what each replacement finds in its mounts. */
 final class DataTableRun implements DataObserver {

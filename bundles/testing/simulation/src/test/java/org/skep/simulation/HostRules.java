@@ -8,8 +8,8 @@ import org.skep.protocol.PortConfig;
 import org.skep.protocol.Resources;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
-import org.skep.simulation.host.Host;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.simulation.host.Host;
 
 /** Decides from the hosts themselves where a task can run, without the scheduler's code. */
 record HostRules(World world) {

@@ -9,9 +9,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Task;
 import org.skep.protocol.volume.DataRow;
-import org.skep.simulation.host.Host;
 import org.skep.rules.volume.SourceRecords;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.simulation.host.Host;
 
 /** Tests the facts from which a node decides whether an image's volume is part of a source. */
 class ImageVolumeRecordsTest extends StackFixture {

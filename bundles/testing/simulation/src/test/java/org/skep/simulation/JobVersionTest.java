@@ -10,10 +10,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDependency;
+import org.skep.rules.Revisions;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.manager.Clients;
 import org.skep.stacks.StackMembers;
-import org.skep.rules.Revisions;
 
 /** Fixed examples of the rule that a job has completed only if its current version has run. */
 class JobVersionTest {

@@ -11,11 +11,11 @@ import org.skep.protocol.NodeSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.revision.Revision;
+import org.skep.rules.Revisions;
+import org.skep.rules.SpecsInUse;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Host;
 import org.skep.simulation.manager.Clients;
-import org.skep.rules.Revisions;
-import org.skep.rules.SpecsInUse;
 
 /** Runs one command on a swarm at rest, and compares what works before and after the command. */
 final class Operation {

@@ -10,9 +10,9 @@ import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.placement.SlotHealthRules;
+import org.skep.rules.volume.VolumeUse;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Host;
-import org.skep.rules.volume.VolumeUse;
 
 /** Checks that each service that has worked has all possible replicas again after the faults have ended. */
 record Recovery(World world) {

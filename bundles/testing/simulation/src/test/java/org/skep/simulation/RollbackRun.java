@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
-import org.skep.simulation.manager.Clients;
 import org.skep.rules.Revisions;
+import org.skep.simulation.manager.Clients;
 
 /** One generated run of releases and rollbacks. Only what the hosts have run determines the expected target. */
 final class RollbackRun {

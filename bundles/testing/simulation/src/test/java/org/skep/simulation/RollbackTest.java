@@ -10,11 +10,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.protocol.revision.StackRelease;
+import org.skep.rules.Revisions;
+import org.skep.rules.SpecsInUse;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.manager.Clients;
 import org.skep.stacks.StackMembers;
-import org.skep.rules.Revisions;
-import org.skep.rules.SpecsInUse;
 
 /** Fixed examples of the rules of rollbacks. */
 class RollbackTest {

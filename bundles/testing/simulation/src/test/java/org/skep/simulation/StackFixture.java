@@ -8,10 +8,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.protocol.volume.DataRow;
-import org.skep.simulation.host.Host;
-import org.skep.simulation.manager.Clients;
 import org.skep.rules.placement.DataTable;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.simulation.host.Host;
+import org.skep.simulation.manager.Clients;
 
 /** Deploys the stack {@code app} on simulated hosts, for fixed examples of the rules for data. */
 abstract class StackFixture {

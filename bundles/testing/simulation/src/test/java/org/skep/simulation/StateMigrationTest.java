@@ -16,11 +16,11 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.former.FormerNode;
 import org.skep.protocol.former.FormerService;
 import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.rules.migration.StateMigration;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Host;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
-import org.skep.rules.migration.StateMigration;
 
 /** A new leader takes over the state of version 0.6.0, which has no records of host paths. */
 class StateMigrationTest extends StackFixture {

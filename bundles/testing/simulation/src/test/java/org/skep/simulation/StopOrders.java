@@ -13,10 +13,10 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.rules.volume.VolumeUse;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Host;
 import org.skep.store.Changes;
-import org.skep.rules.volume.VolumeUse;
 
 /** Checks each order to stop a working task at the moment of the order, also during faults and other operations. */
 final class StopOrders {

@@ -14,9 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.skep.api.SkepException;
 import org.skep.protocol.UpdateStatus;
+import org.skep.rules.SpecsInUse;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.manager.Clients;
-import org.skep.rules.SpecsInUse;
 
 /** Checks the availability during rolling updates at every moment, with slow starts, elections and a failing store. */
 @Tag("seeded")

@@ -16,8 +16,8 @@ import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.stack.StackSpec;
-import org.skep.stacks.StackOperations;
 import org.skep.rules.Revisions;
+import org.skep.stacks.StackOperations;
 import org.skep.store.testing.TestStore;
 
 /** Changes the services, stacks and secrets of a {@link TestSwarm} as the user {@code test}. */

@@ -242,6 +242,6 @@ record RevisionTraffic(RevisionTrafficQuery.Update tasks, List<Traffic> nodes, b
     }
 
     private Stream<Details> details() {
-        return nodes.stream().flatMap(node -> node.details().stream());
+        return nodes.stream().map(node -> node.details());
     }
 }

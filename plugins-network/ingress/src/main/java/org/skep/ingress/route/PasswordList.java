@@ -43,7 +43,7 @@ public record PasswordList(List<SecretValue> credentials, Map<String, SecretValu
         return list;
     }
 
-    /** Ignores users without a usable password, because version 0.3 accepted such lines. */
+    /** Ignores users without a usable password, because stored lists may have such lines. */
     static PasswordList parseStored(SecretValue content) throws IOException {
         List<String> lines = TextLines.of(content.reveal().getBytes(StandardCharsets.UTF_8));
         List<Line> users = new ArrayList<>();

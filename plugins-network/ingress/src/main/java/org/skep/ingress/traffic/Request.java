@@ -32,8 +32,7 @@ public record Request(
 
     /**
      * The fields that the client controls are last, or encoded, so that they cannot shift the other fields. A replaced
-     * process may have the format of another version. The gRPC status and the time therefore follow the route's flags,
-     * where version 0.3.0 ignores them.
+     * process may have the format of another version. New fields therefore follow the route's flags.
      */
     public static final String LOG_FORMAT = "%ci %[var(txn.client)] %ST %Ta %Tr %ts %s"
             + " %[var(txn.options),field(1,|)]/%[var(txn.grpc)]/%[date(0,ms)]"

@@ -6,7 +6,6 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
@@ -38,9 +37,8 @@ public final class RevisionTrafficQuery
     /**
      * @param periods the periods of the last minute that had requests
      * @param failedPaths the number of the new tasks' errors by path
-     * @param details empty from a node of version 0.3
      */
-    public record Traffic(List<Period> periods, Map<String, Long> failedPaths, Optional<Details> details) {}
+    public record Traffic(List<Period> periods, Map<String, Long> failedPaths, Details details) {}
 
     /**
      * @param series further counts, in which other results take the place of errors, or whose periods are long
@@ -101,7 +99,7 @@ public final class RevisionTrafficQuery
                 traffic.openRequests().total(update.oldTasks()),
                 traffic.openRequests().total(update.newTasks()),
                 recent.oldSlow);
-        return new Traffic(recent.periods(RequestResult.ERROR), recent.paths, Optional.of(details));
+        return new Traffic(recent.periods(RequestResult.ERROR), recent.paths, details);
     }
 
     /** Adds up the periods of an update's tasks. */

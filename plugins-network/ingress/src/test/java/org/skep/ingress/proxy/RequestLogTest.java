@@ -268,7 +268,6 @@ class RequestLogTest extends HaproxyFixture {
                     .updates()
                     .get("web")
                     .details()
-                    .orElseThrow()
                     .newOpen();
         };
 

@@ -57,7 +57,7 @@ class ReleaseControllersTest {
             };
     private List<Period> periods = List.of();
     private boolean reachable = true;
-    private Optional<Details> details = Optional.empty();
+    private Details details = new Details(List.of(), OpenRequests.NONE, OpenRequests.NONE, 0);
     private boolean listening = true;
     private final TaskProbe probe =
             tasks -> tasks.stream().filter(task -> !listening).collect(Collectors.toMap(task -> task, task -> 80));
@@ -115,7 +115,7 @@ class ReleaseControllersTest {
         pass(30);
         assertThat(service().reason()).endsWith("waiting for promotion");
         periods = List.of(new Period(0, 190, 0, 10, 10));
-        details = Optional.of(new Details(List.of(), OpenRequests.NONE, new OpenRequests(1, 0, 0, 0), 0));
+        details = new Details(List.of(), OpenRequests.NONE, new OpenRequests(1, 0, 0, 0), 0);
         pass(2);
         assertThat(service().updateMessage())
                 .isEqualTo(
@@ -175,7 +175,7 @@ class ReleaseControllersTest {
     })
     void comparesEachKindOfFailure(RequestResult result, boolean longTerm, int ofOld, int ofNew, String message) {
         Series series = new Series(result, longTerm, List.of(new Period(0, 200, ofOld, 20, ofNew)));
-        details = Optional.of(new Details(List.of(series), OpenRequests.NONE, OpenRequests.NONE, 0));
+        details = new Details(List.of(series), OpenRequests.NONE, OpenRequests.NONE, 0);
         pass(10);
 
         assertThat(service().updateMessage()).contains(message);
@@ -190,8 +190,8 @@ class ReleaseControllersTest {
     })
     void comparesRequestsThatStillWait(String situation, int oldWaiting, int oldSlow, int overdue, String message) {
         periods = List.of(new Period(0, 200, 0, 0, 0));
-        details = Optional.of(new Details(
-                List.of(), new OpenRequests(oldWaiting, 0, 0, 0), new OpenRequests(20, overdue, 0, 0), oldSlow));
+        details = new Details(
+                List.of(), new OpenRequests(oldWaiting, 0, 0, 0), new OpenRequests(20, overdue, 0, 0), oldSlow);
         pass(10);
 
         assertThat(service().updateMessage()).as(situation).contains(message);
@@ -256,13 +256,13 @@ class ReleaseControllersTest {
         swarm.deploy((maxErrorRate ? web : plain).image("example:3"));
         pass(3);
         // The last minute has no requests, as when all clients wait for the canary.
-        details = Optional.of(new Details(
+        details = new Details(
                 List.of(
                         new Series(RequestResult.ERROR, true, List.of(new Period(7, 12, 0, abandoned, 0))),
                         new Series(RequestResult.ABANDONED, true, List.of(new Period(7, 12, 0, abandoned, abandoned)))),
                 new OpenRequests(0, 0, oldResponding, 0),
                 new OpenRequests(waiting, waiting, responding, endedStreams),
-                0));
+                0);
         swarm.swarm().update(tx -> tx.promote(id));
         pass(65);
 
@@ -278,7 +278,7 @@ class ReleaseControllersTest {
     @Test
     void completedHealthChecksDoNotHideStalledResponses() throws InterruptedException {
         periods = List.of(new Period(0, 150, 0, 10, 0));
-        details = Optional.of(new Details(List.of(), OpenRequests.NONE, new OpenRequests(0, 0, 60, 0), 0));
+        details = new Details(List.of(), OpenRequests.NONE, new OpenRequests(0, 0, 60, 0), 0);
         swarm.swarm().update(tx -> tx.promote(id));
         pass(65);
 
@@ -288,7 +288,7 @@ class ReleaseControllersTest {
     @Test
     void hangCountsWithoutRequestsToTheOldTasks() throws InterruptedException {
         periods = List.of();
-        details = Optional.of(new Details(List.of(), OpenRequests.NONE, new OpenRequests(4, 4, 0, 0), 0));
+        details = new Details(List.of(), OpenRequests.NONE, new OpenRequests(4, 4, 0, 0), 0);
         swarm.swarm().update(tx -> tx.promote(id));
         pass(65);
 
@@ -307,7 +307,7 @@ class ReleaseControllersTest {
     @Test
     void remembersAHangAfterTheOldTasksCountsHaveExpired() throws InterruptedException {
         periods = List.of(new Period(0, 3, 0, 0, 0));
-        details = Optional.of(new Details(List.of(), OpenRequests.NONE, new OpenRequests(1, 1, 0, 0), 0));
+        details = new Details(List.of(), OpenRequests.NONE, new OpenRequests(1, 1, 0, 0), 0);
         swarm.swarm().update(tx -> tx.promote(id));
         pass(10);
         periods = List.of();

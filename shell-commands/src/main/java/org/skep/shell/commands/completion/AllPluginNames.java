@@ -5,6 +5,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.command.Candidates;
+import org.skep.command.support.completion.NameCandidates;
 import org.skep.control.Control;
 import org.skep.daemon.PluginCatalog;
 import org.skep.protocol.plugin.SwarmPlugin;

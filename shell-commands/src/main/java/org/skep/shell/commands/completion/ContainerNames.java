@@ -7,6 +7,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.command.Candidates;
 import org.skep.api.network.ContainerNetworks;
+import org.skep.command.support.completion.NameCandidates;
 
 /** The names of the standalone containers on this host. */
 @Component(service = Candidates.class)

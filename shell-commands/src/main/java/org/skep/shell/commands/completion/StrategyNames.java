@@ -9,6 +9,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.command.Candidates;
 import org.skep.api.scheduling.PlacementStrategy;
+import org.skep.command.support.completion.NameCandidates;
 
 /** The names of the available placement strategies. */
 @Component(service = {Candidates.class, StrategyNames.class})

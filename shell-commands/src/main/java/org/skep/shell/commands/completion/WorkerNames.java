@@ -4,6 +4,8 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.command.Candidates;
+import org.skep.command.support.completion.NameCandidates;
+import org.skep.command.support.completion.NodeNames;
 import org.skep.control.Control;
 import org.skep.protocol.NodeRole;
 

@@ -8,10 +8,10 @@ import org.skep.api.command.Differences;
 import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
+import org.skep.command.support.value.KeyValue;
+import org.skep.command.support.value.LabelConverter;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Driver;
-import org.skep.shell.commands.value.KeyValue;
-import org.skep.shell.commands.value.LabelConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

@@ -10,11 +10,11 @@ import java.util.stream.Stream;
 import org.skep.api.command.Column;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
+import org.skep.command.support.listing.FilterKeys;
+import org.skep.command.support.listing.FilterOption;
+import org.skep.command.support.listing.NaturalOrder;
 import org.skep.protocol.value.HumanDurations;
-import org.skep.shell.commands.listing.FilterKeys;
-import org.skep.shell.commands.listing.FilterOption;
 import org.skep.shell.commands.listing.LabelColumns;
-import org.skep.shell.commands.listing.NaturalOrder;
 import picocli.CommandLine.Mixin;
 
 /** Mixin that lists secrets or configs. */

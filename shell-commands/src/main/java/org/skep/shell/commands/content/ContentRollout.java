@@ -10,14 +10,14 @@ import java.util.function.Supplier;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
+import org.skep.command.support.ConflictRetry;
+import org.skep.command.support.progress.ServiceConvergence;
+import org.skep.command.support.service.Requesters;
+import org.skep.command.support.service.WaitOptions;
 import org.skep.control.Control;
 import org.skep.control.status.Goal;
 import org.skep.protocol.Service;
 import org.skep.protocol.control.ContentUpdate;
-import org.skep.shell.commands.ConflictRetry;
-import org.skep.shell.commands.progress.ServiceConvergence;
-import org.skep.shell.commands.service.Requesters;
-import org.skep.shell.commands.service.WaitOptions;
 import picocli.CommandLine.Mixin;
 
 /** Mixin that creates a new version of a secret or config and waits for the affected services to converge. */

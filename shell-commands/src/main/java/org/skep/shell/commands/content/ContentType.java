@@ -8,6 +8,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
+import org.skep.command.support.ConflictRetry;
 import org.skep.control.Contents;
 import org.skep.control.Control;
 import org.skep.protocol.Annotations;
@@ -16,7 +17,6 @@ import org.skep.protocol.ConfigSpec;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;
-import org.skep.shell.commands.ConflictRetry;
 import org.skep.shell.commands.ObjectLookup;
 
 /**

@@ -3,9 +3,9 @@ package org.skep.shell.commands.content;
 import java.util.List;
 import java.util.OptionalLong;
 import org.skep.api.command.Recorded;
+import org.skep.command.support.value.ValueErrors;
 import org.skep.control.Contents;
 import org.skep.protocol.control.Content;
-import org.skep.shell.commands.value.ValueErrors;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 

@@ -6,10 +6,10 @@ import java.util.List;
 import org.skep.api.command.Column;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
+import org.skep.command.support.listing.TableText;
 import org.skep.protocol.Times;
 import org.skep.protocol.control.Content;
 import org.skep.protocol.value.HumanDurations;
-import org.skep.shell.commands.listing.TableText;
 
 /** Prints the versions of a secret or config as a table. */
 public final class VersionTable {

@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.access.users.FileUsers;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
@@ -18,7 +19,6 @@ import org.skep.api.file.IoReasons;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.access.users.FileUsers;
 import picocli.CommandLine.Command;
 
 /** {@code context}: prints the command that creates a Docker context for the endpoint and user of this session. */

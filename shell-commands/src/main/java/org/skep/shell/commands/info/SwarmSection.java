@@ -7,9 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.skep.api.SkepException;
-import org.skep.daemon.Endpoint;
+import org.skep.command.support.KeyValueLayout;
+import org.skep.command.support.listing.NaturalOrder;
 import org.skep.control.Control;
 import org.skep.control.SwarmLifecycle;
+import org.skep.daemon.Endpoint;
 import org.skep.docker.json.ClusterTree;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.ClusterSpec;
@@ -19,8 +21,6 @@ import org.skep.protocol.control.CapacityUsage;
 import org.skep.protocol.control.Managers;
 import org.skep.protocol.value.ByteSize;
 import org.skep.protocol.value.HumanDurations;
-import org.skep.shell.commands.KeyValueLayout;
-import org.skep.shell.commands.listing.NaturalOrder;
 
 /**
  * The swarm section of {@code info}, in Docker's format.

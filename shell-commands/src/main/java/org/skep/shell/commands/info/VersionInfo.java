@@ -12,11 +12,11 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
 import org.skep.api.node.NodeConfig;
+import org.skep.command.support.FormatOption;
+import org.skep.command.support.KeyValueLayout;
 import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.shell.commands.FormatOption;
-import org.skep.shell.commands.KeyValueLayout;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

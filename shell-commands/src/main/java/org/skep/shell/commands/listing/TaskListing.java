@@ -8,11 +8,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
+import org.skep.command.support.LookupResult;
+import org.skep.command.support.listing.FilterOption;
 import org.skep.control.Control;
 import org.skep.protocol.Task;
 import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.budget.OutputSize;
-import org.skep.shell.commands.LookupResult;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

@@ -2,6 +2,8 @@ package org.skep.shell.commands.log;
 
 import java.time.Instant;
 import org.skep.api.command.Session;
+import org.skep.command.support.log.LogPrinter;
+import org.skep.command.support.log.LogQueryOptions;
 import org.skep.control.Control;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

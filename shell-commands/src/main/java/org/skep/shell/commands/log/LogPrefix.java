@@ -2,12 +2,12 @@ package org.skep.shell.commands.log;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.skep.command.support.listing.TableText;
 import org.skep.control.Control;
 import org.skep.protocol.LogContext;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
-import org.skep.shell.commands.listing.TableText;
 
 /** Builds the prefix that identifies the task of a log line, such as {@code web.1.vqb0zv1uf4rm@node1}. */
 final class LogPrefix {

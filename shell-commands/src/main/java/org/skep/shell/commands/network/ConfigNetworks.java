@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
+import org.skep.command.support.listing.TableText;
 import org.skep.docker.json.NetworkTree;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
 import org.skep.shell.commands.ObjectLookup;
-import org.skep.shell.commands.listing.TableText;
 
 /** The configuration networks of this host, which are not objects of the swarm. Their driver is {@code null}. */
 public interface ConfigNetworks {

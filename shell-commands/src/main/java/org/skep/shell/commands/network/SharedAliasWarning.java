@@ -12,10 +12,10 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.command.Session;
+import org.skep.command.support.feature.DeployListener;
 import org.skep.control.Control;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
-import org.skep.shell.commands.feature.DeployListener;
 
 /** Warns if an alias, such as a {@code container_name}, also names another service on the same network. */
 @Component

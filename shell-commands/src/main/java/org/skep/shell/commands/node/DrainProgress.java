@@ -11,6 +11,11 @@ import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.command.StillRunning;
+import org.skep.command.support.listing.NaturalOrder;
+import org.skep.command.support.progress.ProgressDisplay;
+import org.skep.command.support.progress.ProgressLine;
+import org.skep.command.support.progress.WaitLoop;
+import org.skep.command.support.volume.MoveProgressLine;
 import org.skep.control.Control;
 import org.skep.control.status.DrainState;
 import org.skep.protocol.Names;
@@ -21,11 +26,6 @@ import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.SlotHealth;
 import org.skep.protocol.value.GoDuration;
-import org.skep.shell.commands.listing.NaturalOrder;
-import org.skep.shell.commands.progress.ProgressDisplay;
-import org.skep.shell.commands.progress.ProgressLine;
-import org.skep.shell.commands.progress.WaitLoop;
-import org.skep.shell.commands.volume.MoveProgressLine;
 
 /** Waits until the tasks and volumes of a drained node have moved and the replacements run, and shows the progress. */
 record DrainProgress(Control control, InstantSource clock, Session session) {

@@ -14,6 +14,10 @@ import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
+import org.skep.command.support.completion.NodeNames;
+import org.skep.command.support.node.NodeEdits;
+import org.skep.command.support.progress.Interruptions;
+import org.skep.command.support.value.GoDurationConverter;
 import org.skep.control.Control;
 import org.skep.control.LeaderStub;
 import org.skep.control.access.Needs;
@@ -21,12 +25,7 @@ import org.skep.control.access.Permission;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.Task;
-import org.skep.protocol.control.InterruptionPlan;
-import org.skep.protocol.value.GoDuration;
-import org.skep.shell.commands.completion.NodeNames;
-import org.skep.shell.commands.value.ValueErrors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -63,7 +62,7 @@ public final class NodeDrain implements ShellCommand, Validatable {
             names = "--timeout",
             paramLabel = "DURATION",
             description = "Maximum time to wait (default unlimited)",
-            converter = TimeoutConverter.class)
+            converter = GoDurationConverter.class)
     private Duration timeout;
 
     @Option(
@@ -116,7 +115,7 @@ public final class NodeDrain implements ShellCommand, Validatable {
 
         if (dryRun) {
             String id = control.nodes().get(node).getId();
-            return describe(control.leader().call(leader -> leader.planDrain(LeaderStub.reference(id))));
+            return Interruptions.describe(control.leader().call(leader -> leader.planDrain(LeaderStub.reference(id))));
         }
         List<Task> tasks =
                 waits() ? control.tasks().onNode(control.nodes().get(node).getId()) : List.of();
@@ -127,19 +126,5 @@ public final class NodeDrain implements ShellCommand, Validatable {
             new DrainProgress(control, clock, session).await(drained, node, tasks, Optional.ofNullable(timeout));
         }
         return Outcome.text(node);
-    }
-
-    public static Outcome describe(InterruptionPlan plan) {
-        return plan.getLinesCount() == 0
-                ? Outcome.text("no service is interrupted")
-                : new Outcome.Text(plan.getLinesList());
-    }
-
-    /** Accepts all Go durations, such as 0 and 1.5m, as the released flag did. */
-    public static final class TimeoutConverter implements ITypeConverter<Duration> {
-        @Override
-        public Duration convert(String text) {
-            return ValueErrors.parse(GoDuration::parse, text);
-        }
     }
 }

@@ -4,6 +4,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.skep.api.command.Outcome;
+import org.skep.command.support.KeyValueLayout;
+import org.skep.command.support.listing.TableText;
+import org.skep.command.support.value.GenericResourceOption;
 import org.skep.docker.json.NodeTree;
 import org.skep.protocol.ManagerStatus;
 import org.skep.protocol.Node;
@@ -13,9 +16,6 @@ import org.skep.protocol.PluginDescription;
 import org.skep.protocol.Times;
 import org.skep.protocol.value.ByteSize;
 import org.skep.protocol.value.Cpus;
-import org.skep.shell.commands.KeyValueLayout;
-import org.skep.shell.commands.listing.TableText;
-import org.skep.shell.commands.value.GenericResourceOption;
 
 /** Formats a node for {@code node inspect --pretty}. */
 final class NodePrettyPrinter {

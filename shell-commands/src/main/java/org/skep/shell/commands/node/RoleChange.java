@@ -11,6 +11,8 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.TimeoutConverter;
+import org.skep.command.support.Confirmation;
+import org.skep.command.support.node.NodeEdits;
 import org.skep.control.Control;
 import org.skep.control.ManagerSummary;
 import org.skep.protocol.Names;
@@ -19,7 +21,6 @@ import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeRoles;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.RaftMemberStatus.Reachability;
-import org.skep.shell.commands.Confirmation;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

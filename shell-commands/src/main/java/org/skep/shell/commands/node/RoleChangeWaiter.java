@@ -5,13 +5,13 @@ import java.util.Optional;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
+import org.skep.command.support.progress.WaitLoop;
 import org.skep.control.Control;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRoles;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.value.GoDuration;
-import org.skep.shell.commands.progress.WaitLoop;
 
 /** Waits for one promotion or demotion, and prints its progress. */
 final class RoleChangeWaiter {

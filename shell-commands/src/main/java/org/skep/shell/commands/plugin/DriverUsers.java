@@ -2,8 +2,8 @@ package org.skep.shell.commands.plugin;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.skep.daemon.SwarmBundles.Drivers;
 import org.skep.control.Control;
+import org.skep.daemon.SwarmBundles.Drivers;
 import org.skep.protocol.Node;
 import org.skep.protocol.plugin.HostPlugin;
 import org.skep.protocol.plugin.SwarmPlugin;

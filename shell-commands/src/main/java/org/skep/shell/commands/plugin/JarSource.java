@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import org.skep.api.SkepException;
 import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
-import org.skep.daemon.MavenRepository;
 import org.skep.api.util.Sha256;
+import org.skep.daemon.MavenRepository;
 import picocli.CommandLine.Option;
 
 /** Reads a plug-in's jar from a file, a URL or a Maven repository, and checks the jar's digest. */

@@ -2,12 +2,12 @@ package org.skep.shell.commands.plugin;
 
 import java.util.Comparator;
 import java.util.List;
+import org.skep.command.support.listing.NaturalOrder;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.PluginVersions;
 import org.skep.protocol.plugin.HostPlugin;
 import org.skep.protocol.plugin.SwarmPlugin;
-import org.skep.shell.commands.listing.NaturalOrder;
 
 /**
  * The status of a plug-in on one node.

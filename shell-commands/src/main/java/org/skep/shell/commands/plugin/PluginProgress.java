@@ -8,8 +8,9 @@ import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
-import org.skep.daemon.SwarmBundles.Drivers;
+import org.skep.command.support.progress.WaitLoop;
 import org.skep.control.Control;
+import org.skep.daemon.SwarmBundles.Drivers;
 import org.skep.protocol.Node;
 import org.skep.protocol.PluginVersions;
 import org.skep.protocol.plugin.HostPlugin;
@@ -17,7 +18,6 @@ import org.skep.protocol.plugin.PluginUpdateStatus;
 import org.skep.protocol.plugin.PluginVersion;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.shell.commands.plugin.PluginNodeStatus.State;
-import org.skep.shell.commands.progress.WaitLoop;
 
 /**
  * Waits for the installation or the update of a plug-in, and reports the result. Skips nodes that are down; those nodes

@@ -8,6 +8,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.TimeoutOption;
+import org.skep.command.support.progress.WaitLoop;
 import org.skep.control.Control;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -19,7 +20,6 @@ import org.skep.protocol.plugin.HostPlugin;
 import org.skep.protocol.plugin.PluginState;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.shell.commands.completion.AllPluginNames;
-import org.skep.shell.commands.progress.WaitLoop;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 

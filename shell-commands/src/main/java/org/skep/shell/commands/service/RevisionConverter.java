@@ -1,6 +1,6 @@
 package org.skep.shell.commands.service;
 
-import org.skep.shell.commands.value.ValueErrors;
+import org.skep.command.support.value.ValueErrors;
 import picocli.CommandLine.ITypeConverter;
 
 /** Parses a revision number, which starts at 1. */

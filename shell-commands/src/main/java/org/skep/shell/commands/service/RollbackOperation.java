@@ -4,13 +4,14 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.OptionalLong;
 import org.skep.api.command.Session;
+import org.skep.command.support.Confirmation;
+import org.skep.command.support.field.SpecChanges;
+import org.skep.command.support.service.Requesters;
 import org.skep.control.Control;
 import org.skep.control.Services;
 import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 import org.skep.protocol.control.RollbackServiceRequest;
-import org.skep.shell.commands.Confirmation;
-import org.skep.shell.commands.field.SpecChanges;
 
 /** Rolls a service back to an earlier spec. */
 record RollbackOperation(Control control, Session session, boolean dryRun) {

@@ -1,10 +1,10 @@
 package org.skep.shell.commands.service;
 
 import org.skep.api.command.Differences;
+import org.skep.command.support.field.SpecChanges;
 import org.skep.control.FileDefaults;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.ServiceSpec;
-import org.skep.shell.commands.field.SpecChanges;
 
 /** Compares a stored service with the flags of {@code service create}, except for the parts that the swarm adds. */
 final class ServiceDifferences {

@@ -6,6 +6,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.skep.api.command.Outcome;
 import org.skep.api.swarm.ServiceOption;
+import org.skep.command.support.KeyValueLayout;
+import org.skep.command.support.field.SpecPrinter;
+import org.skep.command.support.listing.PortList;
 import org.skep.docker.json.ServiceTree;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDefaults;
@@ -13,9 +16,6 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.protocol.value.HumanDurations;
-import org.skep.shell.commands.KeyValueLayout;
-import org.skep.shell.commands.field.SpecPrinter;
-import org.skep.shell.commands.listing.PortList;
 
 /**
  * Formats a service for {@code service inspect --pretty}, with the same field names as Docker.

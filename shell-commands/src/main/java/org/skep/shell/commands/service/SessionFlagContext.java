@@ -2,8 +2,8 @@ package org.skep.shell.commands.service;
 
 import java.util.Optional;
 import org.skep.api.command.Session;
+import org.skep.command.support.field.ServiceDraft;
 import org.skep.control.Control;
-import org.skep.shell.commands.field.ServiceDraft;
 
 /**
  * Gives the code that applies service flags access to the client's files and environment, and to the swarm's networks.

@@ -11,14 +11,15 @@ import java.util.function.BooleanSupplier;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
+import org.skep.command.support.progress.FailureReport;
+import org.skep.command.support.progress.StackConvergence;
+import org.skep.command.support.progress.WaitLoop;
+import org.skep.command.support.stack.StackChanges;
 import org.skep.control.Control;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.control.StackRevision;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.stack.StackChange;
-import org.skep.shell.commands.progress.FailureReport;
-import org.skep.shell.commands.progress.StackConvergence;
-import org.skep.shell.commands.progress.WaitLoop;
 
 /**
  * Waits for the release that a deploy or a rollback has begun. The state of the services does not show whether the

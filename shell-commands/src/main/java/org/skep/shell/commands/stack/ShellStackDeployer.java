@@ -11,6 +11,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.access.users.NodeUsers;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
@@ -23,7 +24,6 @@ import org.skep.control.access.Principal;
 import org.skep.control.access.UserRules;
 import org.skep.protocol.control.RollbackStackRequest;
 import org.skep.protocol.control.StackChangeList;
-import org.skep.access.users.NodeUsers;
 import org.skep.shell.visit.Lines;
 import org.skep.shell.visit.Visitor;
 

@@ -8,6 +8,7 @@ import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.command.support.stack.ProjectProblems;
 import org.skep.compose.reader.ComposeReader.Joined;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;

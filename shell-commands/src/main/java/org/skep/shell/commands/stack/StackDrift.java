@@ -3,9 +3,10 @@ package org.skep.shell.commands.stack;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.skep.command.support.field.SpecChanges;
+import org.skep.command.support.stack.StackImages;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.stack.StackChange;
-import org.skep.shell.commands.field.SpecChanges;
 
 /** Describes how the services of a stack differ from a revision. */
 final class StackDrift {

@@ -5,6 +5,8 @@ import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.StandardInput;
 import org.skep.api.swarm.ServiceOption;
+import org.skep.command.support.stack.ArchiveReader;
+import org.skep.command.support.stack.SessionProjectReader;
 import org.skep.compose.ArchivedFiles;
 import org.skep.compose.Dialect;
 import org.skep.compose.Project;

@@ -20,11 +20,11 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
 import org.skep.api.stack.StackSource;
+import org.skep.command.support.listing.NaturalOrder;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.shell.commands.listing.NaturalOrder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

@@ -13,14 +13,14 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Column;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
+import org.skep.command.support.listing.NaturalOrder;
+import org.skep.command.support.listing.TableText;
 import org.skep.control.Control;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.reach.Usage;
-import org.skep.shell.commands.listing.NaturalOrder;
-import org.skep.shell.commands.listing.TableText;
 
 /**
  * Shows the resource usage of tasks as a live table. Nodes take samples only on request, and rates are computed from

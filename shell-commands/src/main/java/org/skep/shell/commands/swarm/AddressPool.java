@@ -1,7 +1,7 @@
 package org.skep.shell.commands.swarm;
 
 import org.skep.api.network.Cidr;
-import org.skep.shell.commands.value.ValueErrors;
+import org.skep.command.support.value.ValueErrors;
 import picocli.CommandLine.ITypeConverter;
 
 /**

@@ -1,10 +1,10 @@
 package org.skep.shell.commands.swarm;
 
 import java.util.function.Consumer;
+import org.skep.command.support.ConflictRetry;
 import org.skep.control.Control;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.ClusterSpec;
-import org.skep.shell.commands.ConflictRetry;
 
 /** Updates the cluster spec. */
 final class ClusterEdits {

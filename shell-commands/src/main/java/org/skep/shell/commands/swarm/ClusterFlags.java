@@ -2,11 +2,11 @@ package org.skep.shell.commands.swarm;
 
 import org.skep.api.command.Differences;
 import org.skep.api.command.Recorded;
+import org.skep.command.support.flag.UnsupportedFlags;
+import org.skep.command.support.value.DurationConverter;
+import org.skep.command.support.value.NumberParser;
+import org.skep.command.support.value.ValueErrors;
 import org.skep.protocol.ClusterSpec;
-import org.skep.shell.commands.flag.UnsupportedFlags;
-import org.skep.shell.commands.value.DurationConverter;
-import org.skep.shell.commands.value.NumberParser;
-import org.skep.shell.commands.value.ValueErrors;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

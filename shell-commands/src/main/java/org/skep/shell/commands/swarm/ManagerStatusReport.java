@@ -10,13 +10,13 @@ import java.util.stream.Stream;
 import org.skep.api.command.Column;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
+import org.skep.command.support.KeyValueLayout;
+import org.skep.command.support.listing.NaturalOrder;
 import org.skep.control.Control;
 import org.skep.control.SwarmLifecycle;
 import org.skep.protocol.Node;
 import org.skep.protocol.control.Manager;
 import org.skep.protocol.control.Managers;
-import org.skep.shell.commands.KeyValueLayout;
-import org.skep.shell.commands.listing.NaturalOrder;
 
 /**
  * The output of {@code swarm status} on a manager.

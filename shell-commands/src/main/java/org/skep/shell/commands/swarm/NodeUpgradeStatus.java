@@ -2,10 +2,10 @@ package org.skep.shell.commands.swarm;
 
 import java.util.Comparator;
 import java.util.List;
+import org.skep.command.support.listing.NaturalOrder;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.upgrade.Upgrade;
-import org.skep.shell.commands.listing.NaturalOrder;
 
 /** The progress of one node in an upgrade. */
 record NodeUpgradeStatus(Node node, State state) {

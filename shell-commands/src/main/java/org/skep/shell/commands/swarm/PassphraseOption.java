@@ -3,8 +3,8 @@ package org.skep.shell.commands.swarm;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.command.StandardInput;
-import org.skep.shell.commands.TextFile;
 import org.skep.backup.file.Passphrase;
+import org.skep.shell.commands.TextFile;
 import picocli.CommandLine.Option;
 
 /** Mixin for {@code --passphrase-file}. A backup's passphrase is never accepted as an argument. */

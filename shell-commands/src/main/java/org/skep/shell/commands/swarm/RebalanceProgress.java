@@ -12,13 +12,13 @@ import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.command.StillRunning;
+import org.skep.command.support.progress.ProgressDisplay;
+import org.skep.command.support.progress.ProgressLine;
+import org.skep.command.support.progress.WaitLoop;
 import org.skep.control.Control;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.control.Move;
-import org.skep.shell.commands.progress.ProgressDisplay;
-import org.skep.shell.commands.progress.ProgressLine;
-import org.skep.shell.commands.progress.WaitLoop;
 
 /** Waits until rebalanced tasks have moved, and shows the progress. */
 record RebalanceProgress(Control control, Session session, List<Move> moves, Function<Move, String> taskNameOf) {

@@ -18,6 +18,10 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
 import org.skep.api.command.StandardInput;
+import org.skep.command.support.task.TaskExecRunner;
+import org.skep.command.support.value.EnvConverter;
+import org.skep.command.support.value.EnvVar;
+import org.skep.command.support.value.UserConverter;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -26,11 +30,8 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.shell.commands.completion.RunningTasks;
-import org.skep.shell.commands.value.ContainerUserParser;
-import org.skep.shell.commands.value.EnvVar;
 import org.skep.shell.model.EnvFile;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -164,21 +165,5 @@ public final class TaskExec implements ShellCommand {
         }
         env.forEach(variable -> variables.add(variable.resolve(session::environment)));
         return variables;
-    }
-
-    /** Parses the value of {@code --env}. */
-    public static final class EnvConverter implements ITypeConverter<EnvVar> {
-        @Override
-        public EnvVar convert(String text) {
-            return EnvVar.parse(text);
-        }
-    }
-
-    /** Parses the value of {@code --user}. */
-    public static final class UserConverter implements ITypeConverter<String> {
-        @Override
-        public String convert(String text) {
-            return ContainerUserParser.parse(text);
-        }
     }
 }

@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import org.skep.api.SkepException;
-import org.skep.api.command.Session;
-import org.skep.shell.commands.TextFile;
 import org.skep.access.users.Ssh2PublicKey;
 import org.skep.access.users.UserKey;
 import org.skep.access.users.Users;
+import org.skep.api.SkepException;
+import org.skep.api.command.Session;
+import org.skep.shell.commands.TextFile;
 
 /**
  * A public key from the command line or from a file.

@@ -5,6 +5,8 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.access.users.NodeUsers;
+import org.skep.access.users.User;
 import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
@@ -13,8 +15,6 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.access.users.NodeUsers;
-import org.skep.access.users.User;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

@@ -6,22 +6,22 @@ import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import org.skep.api.ErrorCodes;
-import org.skep.api.SkepException;
-import org.skep.api.command.Role;
-import org.skep.api.command.Session;
-import org.skep.daemon.ApiCertificates;
-import org.skep.control.Control;
-import org.skep.control.SwarmLifecycle;
-import org.skep.control.access.UserRules;
-import org.skep.protocol.access.SwarmUser;
-import org.skep.protocol.access.UserChange;
-import org.skep.protocol.access.UserChangeResult;
-import org.skep.protocol.access.UserLimits;
 import org.skep.access.users.NodeUsers;
 import org.skep.access.users.User;
 import org.skep.access.users.UserKey;
 import org.skep.access.users.Users;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.api.command.Role;
+import org.skep.api.command.Session;
+import org.skep.control.Control;
+import org.skep.control.SwarmLifecycle;
+import org.skep.control.access.UserRules;
+import org.skep.daemon.ApiCertificates;
+import org.skep.protocol.access.SwarmUser;
+import org.skep.protocol.access.UserChange;
+import org.skep.protocol.access.UserChangeResult;
+import org.skep.protocol.access.UserLimits;
 
 /**
  * Manages users. A local user exists only on this node, and a swarm user is stored in the cluster state. If both have

@@ -4,10 +4,10 @@ import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import org.skep.api.SkepException;
-import org.skep.api.command.Candidates;
 import org.skep.access.users.NodeUsers;
 import org.skep.access.users.User;
+import org.skep.api.SkepException;
+import org.skep.api.command.Candidates;
 
 /** The names of the shell's users. */
 @Component(service = Candidates.class)

@@ -8,6 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.command.support.listing.NaturalOrder;
+import org.skep.command.support.listing.PortList;
+import org.skep.command.support.listing.TableText;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.value.HumanDurations;
 

@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.skep.daemon.MavenRepository;
 import org.skep.api.util.Sha256;
+import org.skep.daemon.MavenRepository;
 import org.skep.shell.commands.testing.FakeSession;
 import picocli.CommandLine;
 

@@ -12,11 +12,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.skep.api.command.Outcome;
+import org.skep.command.support.field.SpecChanges;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.ServiceSpec;
-import org.skep.shell.commands.field.SpecChanges;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.Fakes;
 

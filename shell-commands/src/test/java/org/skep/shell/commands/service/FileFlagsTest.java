@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.command.support.field.SpecChanges;
 import org.skep.protocol.ConfigReference;
 import org.skep.protocol.FileTarget;
 import org.skep.protocol.SecretReference;
 import org.skep.protocol.ServiceSpec;
-import org.skep.shell.commands.field.SpecChanges;
 
 /** {@code --secret} and {@code --config}. */
 class FileFlagsTest {

@@ -10,10 +10,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.command.support.value.GenericResourceOption;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.value.Ulimits;
-import org.skep.shell.commands.value.GenericResourceOption;
 
 /** Tests the flags for capabilities, kernel settings and resource limits. */
 class KernelFlagsTest {

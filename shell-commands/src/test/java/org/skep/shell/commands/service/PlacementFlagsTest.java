@@ -7,11 +7,11 @@ import static org.skep.shell.commands.service.ServiceFlagRunner.with;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.command.support.value.PlacementPreferenceParser;
 import org.skep.protocol.Placement;
 import org.skep.protocol.ReplicatedJob;
 import org.skep.protocol.ServiceSpec;
 import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.value.PlacementPreferenceParser;
 
 /** Tests the flags for mode, replicas and placement. */
 class PlacementFlagsTest {

@@ -6,6 +6,7 @@ import com.google.protobuf.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.skep.command.support.value.PlacementPreferenceParser;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Endpoint;
 import org.skep.protocol.JobStatus;
@@ -19,7 +20,6 @@ import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.Fakes;
-import org.skep.shell.commands.value.PlacementPreferenceParser;
 
 /** Tests the optional sections of {@code service inspect --pretty}. */
 class ServicePrettyPrinterTest {

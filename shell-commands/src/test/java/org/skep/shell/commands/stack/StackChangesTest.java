@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.skep.command.support.stack.StackChanges;
 import org.skep.protocol.GlobalService;
 import org.skep.protocol.stack.StackChange;
 import org.skep.shell.commands.testing.FakeSession;

@@ -19,13 +19,12 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.skep.api.command.ShellCommand;
-import org.skep.daemon.MavenRepository;
 import org.skep.api.node.NodeConfig;
-import org.skep.daemon.SwarmBundles;
 import org.skep.control.Control;
 import org.skep.control.access.Permission;
 import org.skep.control.plugin.ServiceOptions;
-import org.skep.images.SwarmImages;
+import org.skep.daemon.MavenRepository;
+import org.skep.daemon.SwarmBundles;
 import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.commands.completion.StrategyNames;
 import org.skep.shell.commands.network.ConfigNetworks;
@@ -195,9 +194,6 @@ public abstract class CommandTable {
         if (type == ServiceOptions.class) {
             ServiceOptions none = List::of;
             return none;
-        }
-        if (type == SwarmImages.class) {
-            return new FakeSwarmImages();
         }
         if (type == Features.class) {
             return new FakeFeatures();

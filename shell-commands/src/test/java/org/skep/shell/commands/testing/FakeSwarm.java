@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.skep.api.SkepException;
-import org.skep.daemon.Endpoint;
-import org.skep.control.SwarmLifecycle;
 import org.skep.backup.file.Backup;
+import org.skep.control.SwarmLifecycle;
+import org.skep.daemon.Endpoint;
 
 /** A fake swarm membership. By default, the node is the first manager. */
 public final class FakeSwarm implements SwarmLifecycle {

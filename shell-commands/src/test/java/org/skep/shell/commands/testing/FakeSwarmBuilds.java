@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.SwarmImageName;
-import org.skep.images.StoredBuild;
-import org.skep.images.SwarmBuilds;
+import org.skep.command.support.feature.StoredBuild;
+import org.skep.command.support.feature.SwarmBuilds;
 
 /** Keeps builds in memory. Only an image that was built from a commit has a source. */
 public final class FakeSwarmBuilds implements SwarmBuilds {

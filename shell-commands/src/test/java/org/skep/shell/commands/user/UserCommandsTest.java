@@ -18,6 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.access.keys.KeyFiles;
+import org.skep.access.users.FileUsers;
+import org.skep.access.users.Login;
+import org.skep.access.users.NodeUsers;
+import org.skep.access.users.User;
+import org.skep.access.users.UserKey;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.api.command.ShellCommand;
@@ -32,12 +38,6 @@ import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.FakeSwarm;
-import org.skep.access.keys.KeyFiles;
-import org.skep.access.users.FileUsers;
-import org.skep.access.users.Login;
-import org.skep.access.users.NodeUsers;
-import org.skep.access.users.User;
-import org.skep.access.users.UserKey;
 
 class UserCommandsTest {
 

@@ -13,9 +13,9 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.backups.coverage.LossReport;
 import org.skep.backups.state.BackupJob;
+import org.skep.command.support.FormatOption;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.shell.commands.FormatOption;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

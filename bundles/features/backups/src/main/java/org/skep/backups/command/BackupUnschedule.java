@@ -15,13 +15,13 @@ import org.skep.api.command.ShellCommand;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.backups.state.BackupJob;
+import org.skep.command.support.volume.VolumeBackupSettings;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.control.server.ManagerStore;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
-import org.skep.shell.commands.volume.VolumeBackupSettings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

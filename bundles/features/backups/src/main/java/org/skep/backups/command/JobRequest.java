@@ -14,9 +14,9 @@ import org.skep.api.swarm.SwarmTransaction;
 import org.skep.backups.coverage.DataInventory;
 import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.Retention;
+import org.skep.command.support.feature.RetentionOptions;
+import org.skep.command.support.progress.WaitLoop;
 import org.skep.control.server.ManagerStore;
-import org.skep.shell.commands.feature.RetentionOptions;
-import org.skep.shell.commands.progress.WaitLoop;
 
 /** Queues a run of a job and waits for its result. */
 record JobRequest(Swarm swarm, ManagerStore store, BackupJob job, DetachOption detach, TimeoutOption timeout) {

@@ -11,12 +11,12 @@ import org.skep.api.swarm.SwarmTransaction;
 import org.skep.api.swarm.SwarmView;
 import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.Retention;
+import org.skep.command.support.feature.RetentionOptions;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.volume.BackupPolicyValidator;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.volume.VolumeBackupPolicy;
-import org.skep.shell.commands.feature.RetentionOptions;
 
 /** The schedule and the retention of a job. */
 record JobSchedule(Swarm swarm, ManagerStore store, BackupJob job) {

@@ -3,7 +3,7 @@ package org.skep.backups.command;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import org.skep.shell.commands.progress.WaitLoop;
+import org.skep.command.support.progress.WaitLoop;
 
 /** Creates the wait loops of a restore, on a clock that tests can replace. */
 record Poller(InstantSource clock, WaitLoop.Pause<Duration> sleep) {

@@ -10,11 +10,11 @@ import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.SavedState;
+import org.skep.command.support.completion.BackupTargetNames;
+import org.skep.command.support.completion.VolumeNames;
 import org.skep.control.Control;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Volume;
-import org.skep.shell.commands.completion.BackupTargetNames;
-import org.skep.shell.commands.completion.VolumeNames;
 import picocli.CommandLine.Option;
 
 /** The flags that select a schedule: the backups of the swarm, their restore tests, or the backups of one volume. */

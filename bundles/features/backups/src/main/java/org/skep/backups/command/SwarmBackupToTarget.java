@@ -17,13 +17,13 @@ import org.skep.backups.coverage.LossReport;
 import org.skep.backups.node.NodeDisk;
 import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.SavedState;
+import org.skep.command.support.feature.TargetBackupOptions;
+import org.skep.command.support.feature.TargetBackups;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Times;
 import org.skep.protocol.volume.VolumeSnapshot;
-import org.skep.shell.commands.feature.TargetBackupOptions;
-import org.skep.shell.commands.feature.TargetBackups;
 
 /** {@code swarm backup --target}, and the code of {@code backup status} and {@code backup ls}. */
 @Component(service = {TargetBackups.class, SwarmBackupToTarget.class})

@@ -8,10 +8,10 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.check.Finding;
 import org.skep.api.check.SwarmCheck;
 import org.skep.api.swarm.Swarm;
+import org.skep.backup.file.BackupFile;
 import org.skep.control.server.ManagerStore;
 import org.skep.protocol.value.ByteSize;
 import org.skep.store.View;
-import org.skep.backup.file.BackupFile;
 
 /** Reports a state that is too large for a backup, and the data that the {@link LossReport} finds in no usable backup. */
 @Component

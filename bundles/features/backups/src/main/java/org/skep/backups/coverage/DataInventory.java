@@ -22,10 +22,10 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.VolumeBackupPolicy;
-import org.skep.store.View;
 import org.skep.rules.volume.MountKind;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /** Finds the data of a swarm that a backup includes, and the data that a backup cannot include. */
 public record DataInventory(View view) {

@@ -16,6 +16,7 @@ import org.skep.api.SkepException;
 import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.api.swarm.SwarmView;
+import org.skep.backup.file.Backup;
 import org.skep.backups.coverage.DataInventory;
 import org.skep.backups.repository.BackupContent;
 import org.skep.backups.repository.Scratch;
@@ -35,7 +36,6 @@ import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeSnapshot;
-import org.skep.backup.file.Backup;
 import org.skep.store.inventory.Inventory;
 
 /**

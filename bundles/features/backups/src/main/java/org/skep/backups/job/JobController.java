@@ -21,6 +21,7 @@ import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.Topic;
+import org.skep.backup.file.Backup;
 import org.skep.backups.node.NodeDisk;
 import org.skep.backups.repository.Scratch;
 import org.skep.backups.repository.Target;
@@ -33,7 +34,6 @@ import org.skep.control.server.volume.BackupTargets;
 import org.skep.images.ImageBackups;
 import org.skep.shell.feature.Features;
 import org.skep.store.View;
-import org.skep.backup.file.Backup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

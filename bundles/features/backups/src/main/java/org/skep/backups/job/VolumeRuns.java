@@ -21,8 +21,8 @@ import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRequest;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeSnapshotRequest;
-import org.skep.store.View;
 import org.skep.rules.volume.VolumeLease;
+import org.skep.store.View;
 
 /**
  * Has the bundle {@code org.skep.volumes} back up or test volumes, one after another. A volume that stalls continues

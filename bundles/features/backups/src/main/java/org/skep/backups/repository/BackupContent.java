@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.RestoreOptOut;
+import org.skep.backup.file.Backup;
 import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.DatabaseWarning;
 import org.skep.backups.state.SavedState;
@@ -18,7 +19,6 @@ import org.skep.protocol.extension.PluginValues;
 import org.skep.protocol.store.ChangeAction;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.store.View;
-import org.skep.backup.file.Backup;
 
 /**
  * The state in a backup. The state's only {@link SavedState} and its {@link SavedVolume}s describe the backup itself.

@@ -17,14 +17,14 @@ import org.skep.api.file.DurableFile;
 import org.skep.api.file.TextLines;
 import org.skep.api.util.RequestMemory;
 import org.skep.api.util.Sha256;
+import org.skep.backup.file.Backup;
+import org.skep.backup.file.BackupFile;
+import org.skep.backup.file.Passphrase;
 import org.skep.backups.state.Retention;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.protocol.volume.VolumeSnapshot;
-import org.skep.backup.file.Backup;
-import org.skep.backup.file.BackupFile;
-import org.skep.backup.file.Passphrase;
 import org.skep.volumes.restic.ResticRepository;
 import org.skep.volumes.restic.TargetPassword;
 

@@ -7,8 +7,8 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
-import org.skep.store.View;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /**
  * How the services used a volume at the time of a backup. The restored state lacks the nodes and tasks that show this.

@@ -12,9 +12,9 @@ import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.placement.Constraint;
 import org.skep.protocol.volume.VolumeBackupRun;
-import org.skep.store.View;
 import org.skep.rules.volume.VolumeIndexes;
 import org.skep.rules.volume.VolumeLease;
+import org.skep.store.View;
 
 /** A volume that waits for a snapshot. */
 public record PendingVolume(Volume volume) {

@@ -8,6 +8,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.stack.StackSource;
+import org.skep.backup.file.Backup;
 import org.skep.backups.coverage.DataInventory;
 import org.skep.backups.repository.BackupContent;
 import org.skep.backups.state.Restore;
@@ -37,7 +38,6 @@ import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.protocol.volume.SwarmRestoreMode;
 import org.skep.stacks.StackMembers;
 import org.skep.store.View;
-import org.skep.backup.file.Backup;
 import org.skep.store.inventory.Inventory;
 
 /** Converts a backup to the state from which a restore starts. */

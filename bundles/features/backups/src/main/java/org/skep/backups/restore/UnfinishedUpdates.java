@@ -22,8 +22,8 @@ import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.store.ChangeAction;
 import org.skep.protocol.store.ObjectChange;
-import org.skep.stacks.StackMembers;
 import org.skep.rules.Revisions;
+import org.skep.stacks.StackMembers;
 import org.skep.store.View;
 import org.skep.store.inventory.Inventory;
 

@@ -23,8 +23,8 @@ import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.PublishedPorts;
 import org.skep.protocol.value.DecimalSize;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.store.View;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /** Chooses the nodes for volumes that wait for a restore. Never chooses a node that has other data of such a volume. */
 public final class VolumePlacer {

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.node.NodeConfig;
+import org.skep.backup.file.BackupFile;
+import org.skep.backup.file.Passphrase;
 import org.skep.control.Backups;
 import org.skep.control.Control;
 import org.skep.control.testing.FakeLeader;
@@ -26,8 +28,6 @@ import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.ObjectList;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.volume.SwarmRestoreMode;
-import org.skep.backup.file.BackupFile;
-import org.skep.backup.file.Passphrase;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.skep.api.swarm.SwarmView;
+import org.skep.backup.file.Backup;
 import org.skep.backups.SimulatedAgents;
 import org.skep.backups.SimulatedSwarm;
 import org.skep.backups.coverage.BackupInspector;
@@ -29,7 +30,6 @@ import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.protocol.volume.VolumeSnapshotList;
-import org.skep.backup.file.Backup;
 
 /** A backup target in memory, to which the real {@link BackupWriter} saves a {@link SimulatedSwarm}. */
 public final class SimulatedTarget extends Target {

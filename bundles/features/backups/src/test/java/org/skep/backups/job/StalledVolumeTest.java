@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.backup.file.Backup;
 import org.skep.backups.SampleServices;
 import org.skep.backups.SimulatedSwarm;
 import org.skep.backups.repository.BackupContent;
@@ -31,7 +32,6 @@ import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeSnapshot;
-import org.skep.backup.file.Backup;
 
 /** Backs up a swarm whose first volume hangs in its before command. */
 class StalledVolumeTest {

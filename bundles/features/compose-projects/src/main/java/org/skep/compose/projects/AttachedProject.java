@@ -10,6 +10,9 @@ import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
+import org.skep.command.support.progress.DataNotice;
+import org.skep.command.support.progress.FailureReport;
+import org.skep.command.support.progress.StackConvergence;
 import org.skep.control.Control;
 import org.skep.control.status.DeploymentStatus;
 import org.skep.control.status.TaskStatuses;
@@ -17,9 +20,6 @@ import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.stack.StackChange;
-import org.skep.shell.commands.progress.DataNotice;
-import org.skep.shell.commands.progress.FailureReport;
-import org.skep.shell.commands.progress.StackConvergence;
 
 /**
  * Runs a deployed project in the foreground: starts the project's services, streams the services' logs and determines

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Set;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.NodeContainers;
+import org.skep.command.support.listing.TableText;
 import org.skep.control.status.TaskStatuses;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.value.HumanDurations;
-import org.skep.shell.commands.listing.TableText;
 
 /**
  * Describes the containers of tasks with the states and status texts of Docker Compose.

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.NodeImages;
+import org.skep.command.support.stack.ProjectEngine;
 import org.skep.compose.Project;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
@@ -15,7 +16,6 @@ import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.ServiceSpec;
-import org.skep.shell.commands.stack.ProjectEngine;
 
 /**
  * The named volumes, such as {@code shop_db_var_lib_mysql}, in which version 0.6.0 stored the anonymous volumes of a

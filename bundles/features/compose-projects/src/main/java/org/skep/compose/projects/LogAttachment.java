@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.util.Threads;
+import org.skep.command.support.progress.WaitLoop;
 import org.skep.control.Logs;
 import org.skep.control.access.Principal;
 import org.skep.control.status.TaskStatuses;
@@ -18,7 +19,6 @@ import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
-import org.skep.shell.commands.progress.WaitLoop;
 
 /**
  * Streams the logs of services until their containers have exited.

@@ -12,6 +12,12 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.runtime.NodeImages;
+import org.skep.command.support.progress.FailureReport;
+import org.skep.command.support.progress.StackConvergence;
+import org.skep.command.support.progress.StatusPoller;
+import org.skep.command.support.service.Requesters;
+import org.skep.command.support.stack.StackSpecs;
+import org.skep.command.support.task.TaskExecRunner;
 import org.skep.compose.Project;
 import org.skep.compose.Service;
 import org.skep.control.Control;
@@ -25,12 +31,6 @@ import org.skep.protocol.Task;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
-import org.skep.shell.commands.progress.FailureReport;
-import org.skep.shell.commands.progress.StackConvergence;
-import org.skep.shell.commands.progress.StatusPoller;
-import org.skep.shell.commands.service.Requesters;
-import org.skep.shell.commands.stack.StackSpecs;
-import org.skep.shell.commands.task.TaskExecRunner;
 import org.skep.shell.feature.Features;
 
 /** Runs a one-off command as a temporary service, for {@code compose run}. */

@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.UUID;
 import org.skep.api.command.Session;
 import org.skep.api.runtime.ContainerLabels;
+import org.skep.command.support.value.PortParser;
+import org.skep.command.support.value.ValueErrors;
 import org.skep.compose.Project;
 import org.skep.compose.SwarmNames;
 import org.skep.control.Stacks;
@@ -17,8 +19,6 @@ import org.skep.protocol.PortConfig;
 import org.skep.protocol.RestartPolicy;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.value.ShellWords;
-import org.skep.shell.commands.value.PortParser;
-import org.skep.shell.commands.value.ValueErrors;
 import org.skep.template.task.TaskTemplates;
 
 /**

@@ -11,6 +11,11 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.runtime.NodeImages;
+import org.skep.command.support.feature.DeployListener;
+import org.skep.command.support.progress.StackConvergence;
+import org.skep.command.support.service.Requesters;
+import org.skep.command.support.stack.ProjectEngine;
+import org.skep.command.support.stack.StackChanges;
 import org.skep.compose.Declared;
 import org.skep.compose.Project;
 import org.skep.control.Control;
@@ -21,11 +26,6 @@ import org.skep.protocol.Service;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
-import org.skep.shell.commands.feature.DeployListener;
-import org.skep.shell.commands.progress.StackConvergence;
-import org.skep.shell.commands.service.Requesters;
-import org.skep.shell.commands.stack.ProjectEngine;
-import org.skep.shell.commands.stack.StackChanges;
 import org.skep.shell.feature.Features;
 
 /**

@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.Set;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.NodeImages;
+import org.skep.command.support.feature.BuildOverrides;
+import org.skep.command.support.feature.ImageBuilder;
+import org.skep.command.support.stack.ProjectEngine;
+import org.skep.command.support.stack.StackImages;
 import org.skep.compose.Project;
 import org.skep.compose.Service;
 import org.skep.protocol.ServiceSpec;
-import org.skep.shell.commands.feature.BuildOverrides;
-import org.skep.shell.commands.feature.ImageBuilder;
-import org.skep.shell.commands.stack.ProjectEngine;
-import org.skep.shell.commands.stack.StackImages;
 import org.skep.shell.feature.Features;
 
 /** Pulls the images of a project, and builds the missing images. */

@@ -8,6 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.skep.api.command.Outcome;
+import org.skep.command.support.progress.DataNotice;
+import org.skep.command.support.progress.StackConvergence;
+import org.skep.command.support.stack.StackSpecs;
 import org.skep.compose.Project;
 import org.skep.compose.Service;
 import org.skep.control.DataChanges;
@@ -16,9 +19,6 @@ import org.skep.control.status.Goal;
 import org.skep.protocol.Names;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
-import org.skep.shell.commands.progress.DataNotice;
-import org.skep.shell.commands.progress.StackConvergence;
-import org.skep.shell.commands.stack.StackSpecs;
 
 /** Deploys and starts a project on this node, for {@code compose up}. */
 public record ProjectLauncher(ProjectDeployer deployer, Options options) {

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.skep.api.command.Session;
+import org.skep.command.support.log.LogPrinter;
 import org.skep.control.Logs;
 import org.skep.protocol.LogContext;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
-import org.skep.shell.commands.log.LogPrinter;
 
 /** Prints the logs of a project's tasks, with Docker Compose's {@code SERVICE-1 |} prefix. */
 public final class ProjectLogs {

@@ -16,6 +16,9 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.runtime.ContainerLabels;
+import org.skep.command.support.progress.ServiceWaiter;
+import org.skep.command.support.stack.StackChanges;
+import org.skep.command.support.volume.VolumeRemover;
 import org.skep.compose.Declared;
 import org.skep.compose.Project;
 import org.skep.control.Control;
@@ -36,9 +39,6 @@ import org.skep.protocol.control.RemoveVolumeRequest;
 import org.skep.protocol.control.StackChangeList;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.shell.commands.progress.ServiceWaiter;
-import org.skep.shell.commands.stack.StackChanges;
-import org.skep.shell.commands.volume.VolumeRemover;
 
 /**
  * Removes the objects of this node's project, for {@code compose down}.

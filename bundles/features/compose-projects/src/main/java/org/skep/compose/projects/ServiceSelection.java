@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Set;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.command.support.field.ReplicaCount;
+import org.skep.command.support.service.ScaleArgument;
 import org.skep.compose.Project;
 import org.skep.compose.Service;
 import org.skep.protocol.ServiceSpec;
-import org.skep.shell.commands.field.ReplicaCount;
-import org.skep.shell.commands.service.ScaleArgument;
 
 /**
  * Restricts a project to the services named on the command line.

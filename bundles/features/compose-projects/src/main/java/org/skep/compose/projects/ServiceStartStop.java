@@ -7,6 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.skep.api.command.Session;
+import org.skep.command.support.ConflictRetry;
+import org.skep.command.support.progress.DownNodes;
+import org.skep.command.support.progress.StackConvergence;
+import org.skep.command.support.progress.WaitLoop;
+import org.skep.command.support.service.Requesters;
 import org.skep.control.Control;
 import org.skep.control.LeaderStub;
 import org.skep.control.status.Goal;
@@ -15,11 +20,6 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.control.RevisionList;
-import org.skep.shell.commands.ConflictRetry;
-import org.skep.shell.commands.progress.DownNodes;
-import org.skep.shell.commands.progress.StackConvergence;
-import org.skep.shell.commands.progress.WaitLoop;
-import org.skep.shell.commands.service.Requesters;
 
 /**
  * Starts and stops services by changing their replica count. A stopped service has zero replicas and the

@@ -6,13 +6,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.skep.api.runtime.ContainerLabels;
+import org.skep.command.support.stack.ProjectEngine;
 import org.skep.compose.Project;
 import org.skep.compose.Service;
 import org.skep.control.Control;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Names;
 import org.skep.protocol.ServiceSpec;
-import org.skep.shell.commands.stack.ProjectEngine;
 
 /** Adapts the services of a project, so that their next containers keep or renew the anonymous volumes. */
 record VolumeRetention(Control control, ProjectEngine engine) {

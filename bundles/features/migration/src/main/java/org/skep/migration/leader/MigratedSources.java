@@ -7,10 +7,10 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.control.MigratedTask;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.store.Kind;
-import org.skep.store.Transaction;
 import org.skep.rules.volume.SourceRecords;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.Kind;
+import org.skep.store.Transaction;
 
 /** Records the nodes of swarm mode's tasks in their volumes and host paths, and removes the records of paths again. */
 record MigratedSources(Transaction tx) {

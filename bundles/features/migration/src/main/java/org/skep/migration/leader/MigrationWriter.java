@@ -41,13 +41,13 @@ import org.skep.protocol.control.MigratedNode;
 import org.skep.protocol.control.MigrationObjects;
 import org.skep.protocol.control.MigrationWrite;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.rules.Revisions;
+import org.skep.rules.volume.VolumeLease;
 import org.skep.stacks.StackMembers;
 import org.skep.stacks.StackRevisionBuilder;
 import org.skep.stacks.StackValidator;
 import org.skep.store.Kind;
-import org.skep.rules.Revisions;
 import org.skep.store.Transaction;
-import org.skep.rules.volume.VolumeLease;
 
 /** Applies one {@link MigrationWrite}. A dry run executes the same code, and collects the errors. */
 final class MigrationWriter {

@@ -43,12 +43,12 @@ import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.stacks.MigratedSpecs;
-import org.skep.stacks.StackOperations;
-import org.skep.store.View;
 import org.skep.rules.volume.DataNode;
 import org.skep.rules.volume.SourceGroup;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.stacks.MigratedSpecs;
+import org.skep.stacks.StackOperations;
+import org.skep.store.View;
 
 /** Tests the leader's part of a migration, and a deploy of the Compose file afterwards. */
 class MigrationOperationsTest {

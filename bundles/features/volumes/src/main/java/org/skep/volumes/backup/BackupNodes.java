@@ -16,8 +16,8 @@ import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.VolumeBackupStepResult;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.store.View;
 import org.skep.rules.volume.DrainRules;
+import org.skep.store.View;
 
 /** Selects and checks the node that runs restic. */
 record BackupNodes(View view) {

@@ -34,6 +34,7 @@ import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeBackupStatus;
+import org.skep.rules.volume.VolumeLease;
 import org.skep.store.Change;
 import org.skep.store.Kind;
 import org.skep.store.Store;
@@ -45,7 +46,6 @@ import org.skep.store.loop.Loops;
 import org.skep.store.loop.Reconciler;
 import org.skep.store.loop.StoreLoop;
 import org.skep.store.loop.Timers;
-import org.skep.rules.volume.VolumeLease;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -43,9 +43,9 @@ import org.skep.protocol.volume.VolumeBackupStepResult;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeSnapshot;
-import org.skep.store.Store;
 import org.skep.rules.volume.VolumeLease;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

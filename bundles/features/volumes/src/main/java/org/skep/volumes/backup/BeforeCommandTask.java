@@ -15,8 +15,8 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.BackupSetting;
-import org.skep.store.View;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /** Selects the task in which the {@code before} command of a backup runs. */
 record BeforeCommandTask(View view) {

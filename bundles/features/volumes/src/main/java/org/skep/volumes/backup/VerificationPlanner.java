@@ -23,8 +23,8 @@ import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupStep;
 import org.skep.rules.RegistryAuthInjector;
 import org.skep.rules.SpecsInUse;
-import org.skep.store.View;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 import org.skep.template.task.TaskTemplates;
 
 /** Builds the request for a restore test, with the settings of the service that mounts the volume. */

@@ -41,9 +41,9 @@ import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeBackupStep;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.protocol.volume.VolumeSnapshotList;
+import org.skep.rules.volume.VolumeLease;
 import org.skep.store.Transaction;
 import org.skep.store.View;
-import org.skep.rules.volume.VolumeLease;
 
 /**
  * Serves the Control API calls for backups and restores. These calls only queue a run; {@link BackupReconciler} starts

@@ -1,10 +1,10 @@
 package org.skep.volumes.command;
 
 import org.skep.api.command.Recorded;
-import org.skep.shell.commands.completion.BackupTargetNames;
-import org.skep.shell.commands.feature.RetentionOptions;
-import org.skep.shell.commands.value.DurationConverter;
-import org.skep.shell.commands.volume.VolumeBackupSettings;
+import org.skep.command.support.completion.BackupTargetNames;
+import org.skep.command.support.feature.RetentionOptions;
+import org.skep.command.support.value.DurationConverter;
+import org.skep.command.support.volume.VolumeBackupSettings;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

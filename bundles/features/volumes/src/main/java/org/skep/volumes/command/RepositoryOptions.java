@@ -1,9 +1,9 @@
 package org.skep.volumes.command;
 
+import org.skep.command.support.completion.BackupTargetNames;
+import org.skep.command.support.completion.NodeNames;
 import org.skep.control.Control;
 import org.skep.protocol.volume.SnapshotSelection;
-import org.skep.shell.commands.completion.BackupTargetNames;
-import org.skep.shell.commands.completion.NodeNames;
 import picocli.CommandLine.Option;
 
 /** Mixin for the flags that select a volume's repository, and the node that opens the repository. */

@@ -8,13 +8,13 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.command.support.completion.VolumeNames;
 import org.skep.control.Control;
 import org.skep.control.LeaderStub;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
-import org.skep.shell.commands.completion.VolumeNames;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

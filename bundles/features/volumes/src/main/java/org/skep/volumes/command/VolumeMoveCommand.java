@@ -11,6 +11,9 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.TimeoutOption;
+import org.skep.command.support.completion.NodeNames;
+import org.skep.command.support.completion.VolumeNames;
+import org.skep.command.support.progress.Interruptions;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -18,9 +21,6 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.control.InterruptionPlan;
 import org.skep.protocol.control.MoveVolumeRequest;
-import org.skep.shell.commands.completion.NodeNames;
-import org.skep.shell.commands.completion.VolumeNames;
-import org.skep.shell.commands.node.NodeDrain;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -72,7 +72,7 @@ public final class VolumeMoveCommand implements ShellCommand {
                 .build();
         InterruptionPlan plan = control.leader().call(leader -> leader.planVolumeMove(request));
         if (dryRun) {
-            return NodeDrain.describe(plan);
+            return Interruptions.describe(plan);
         }
         // The plan also names the data that does not move.
         plan.getLinesList().forEach(session.err()::println);

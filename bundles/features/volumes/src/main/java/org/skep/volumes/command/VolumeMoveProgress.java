@@ -6,6 +6,9 @@ import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.command.StillRunning;
+import org.skep.command.support.progress.ProgressDisplay;
+import org.skep.command.support.progress.WaitLoop;
+import org.skep.command.support.volume.MoveProgressLine;
 import org.skep.control.Control;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
@@ -13,9 +16,6 @@ import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSummary;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
-import org.skep.shell.commands.progress.ProgressDisplay;
-import org.skep.shell.commands.progress.WaitLoop;
-import org.skep.shell.commands.volume.MoveProgressLine;
 
 /** Waits for a move to end, and shows the progress. */
 record VolumeMoveProgress(Control control, Session session) {

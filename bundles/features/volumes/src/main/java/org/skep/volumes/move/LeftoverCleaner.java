@@ -16,9 +16,9 @@ import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.VolumeBackupStep;
 import org.skep.protocol.volume.VolumeLocation;
+import org.skep.rules.volume.VolumeLease;
 import org.skep.store.Store;
 import org.skep.store.View;
-import org.skep.rules.volume.VolumeLease;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

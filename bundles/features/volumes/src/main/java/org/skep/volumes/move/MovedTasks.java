@@ -15,11 +15,11 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.placement.SlotHealth;
 import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.protocol.volume.VolumeMove;
-import org.skep.store.Store;
-import org.skep.store.View;
 import org.skep.rules.volume.DrainRules;
 import org.skep.rules.volume.VolumeLease;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.Store;
+import org.skep.store.View;
 
 /** Watches the tasks that a move has stopped, while they start on the destination. */
 final class MovedTasks {

@@ -14,9 +14,9 @@ import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.VolumeDeletion;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
+import org.skep.rules.volume.VolumeLease;
 import org.skep.store.Store;
 import org.skep.store.View;
-import org.skep.rules.volume.VolumeLease;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

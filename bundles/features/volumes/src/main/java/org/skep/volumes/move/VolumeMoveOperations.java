@@ -25,12 +25,12 @@ import org.skep.protocol.control.InterruptionPlan;
 import org.skep.protocol.control.VolumeList;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
-import org.skep.store.View;
 import org.skep.rules.placement.DrainPlan;
 import org.skep.rules.placement.MoveInterruption;
 import org.skep.rules.volume.DrainRules;
 import org.skep.rules.volume.VolumeLease;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /** Serves the Control API call for moves. The call only queues a move; {@link VolumeMover} starts the move. */
 @Component

@@ -34,9 +34,9 @@ import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
 import org.skep.protocol.volume.VolumeTransfer;
-import org.skep.store.Store;
 import org.skep.rules.volume.VolumeLease;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -11,12 +11,12 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.session.NodeRequestBroker;
+import org.skep.rules.volume.VolumeIndexes;
 import org.skep.store.Change;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Loop;
 import org.skep.store.loop.Reconciler;
-import org.skep.rules.volume.VolumeIndexes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -72,9 +72,9 @@ import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeReport;
 import org.skep.protocol.volume.VolumeSnapshot;
+import org.skep.rules.volume.VolumeLease;
 import org.skep.store.View;
 import org.skep.store.testing.ManualLoops;
-import org.skep.rules.volume.VolumeLease;
 
 /** Tests the leader's side of backups and restores, with nodes that the test controls. */
 class VolumeBackupsTest {

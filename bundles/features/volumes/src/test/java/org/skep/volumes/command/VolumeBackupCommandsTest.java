@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.ShellCommand;
+import org.skep.command.support.volume.VolumeBackupSettings;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeDescription;
@@ -31,7 +32,6 @@ import org.skep.shell.commands.listing.LastBackupText;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeSession;
-import org.skep.shell.commands.volume.VolumeBackupSettings;
 import org.skep.shell.commands.volume.VolumeUpdate;
 
 class VolumeBackupCommandsTest {

@@ -46,13 +46,13 @@ import org.skep.protocol.control.VolumeRemoval;
 import org.skep.protocol.session.Inbox;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
+import org.skep.rules.volume.VolumeLease;
 import org.skep.store.Change;
 import org.skep.store.Kind;
 import org.skep.store.Store;
 import org.skep.store.loop.StoreLoop;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
-import org.skep.rules.volume.VolumeLease;
 
 /** Tests the leader's work on the data of a volume: the search, moves and locks. A task appends to the volume. */
 class VolumeDataTest {

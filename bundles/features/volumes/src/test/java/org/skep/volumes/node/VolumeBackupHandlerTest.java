@@ -1,7 +1,5 @@
 package org.skep.volumes.node;
 
-import org.skep.protocol.DeletionRules;
-import org.skep.protocol.Volume;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.api.testing.Requirement.RESTIC;
@@ -24,6 +22,8 @@ import org.skep.agent.volume.StagingDirectory;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.testing.Requires;
+import org.skep.protocol.DeletionRules;
+import org.skep.protocol.Volume;
 import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.VolumeBackupStep;
 import org.skep.protocol.volume.VolumeBackupStep.Action;
@@ -114,8 +114,12 @@ class VolumeBackupHandlerTest {
                         saved.getSnapshotId() + saved.getSeries(),
                         ofOperator.getSnapshotId() + saved.getSeries());
         assertThat(saved.getSizeBytes()).isPositive();
-        assertThatThrownBy(() -> DeletionRules.selectSnapshot(Volume.getDefaultInstance(), kept, "")).extracting("code").isEqualTo("AMBIGUOUS");
-        step.addSnapshotIds(kept.get(0).getId()).setSeries("restored").setSnapshot(kept.get(2).getId());
+        assertThatThrownBy(() -> DeletionRules.selectSnapshot(Volume.getDefaultInstance(), kept, ""))
+                .extracting("code")
+                .isEqualTo("AMBIGUOUS");
+        step.addSnapshotIds(kept.get(0).getId())
+                .setSeries("restored")
+                .setSnapshot(kept.get(2).getId());
         perform(Action.DELETE);
 
         Files.writeString(data.resolve("rows"), "damaged");
@@ -147,7 +151,7 @@ class VolumeBackupHandlerTest {
         }
 
         step.setSnapshot("f".repeat(64));
-        assertThat(attempt(Action.DOWNLOAD).getProblem().getCode()).isEqualTo("RESTORE_FAILED");
+        assertThat(attempt(Action.DOWNLOAD).getProblem().getCode()).isEqualTo("BACKUP_FAILED");
         step.getTargetBuilder().setPassword("guess");
         assertThat(attempt(Action.PREPARE).getProblem().getCode()).isEqualTo("BACKUP_WRONG_PASSWORD");
     }
@@ -245,7 +249,11 @@ class VolumeBackupHandlerTest {
         restore*) echo 'xattr.LRemove security.selinux: permission denied'; exit 1;;
         """);
 
-        assertThat(handler.handle(directories, step.setAction(Action.DOWNLOAD).setSnapshot("abc").build())
+        assertThat(handler.handle(
+                                directories,
+                                step.setAction(Action.DOWNLOAD)
+                                        .setSnapshot("abc")
+                                        .build())
                         .getSnapshotId())
                 .isEqualTo("abc");
     }

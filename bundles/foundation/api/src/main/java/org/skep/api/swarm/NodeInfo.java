@@ -40,7 +40,7 @@ public interface NodeInfo {
     /** Returns the {@linkplain org.skep.api.network.HostNetworking#warnings warnings} that the node reported last. */
     List<String> networkWarnings();
 
-    /** Returns the feature level of the node's version of Skep, for example 3 for version 0.3; 0 if it is unknown. */
+    /** Returns the feature level of the node's version of Skep; 0 for dockerd. */
     default int featureLevel() {
         return 0;
     }

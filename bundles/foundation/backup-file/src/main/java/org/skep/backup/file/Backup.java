@@ -1,7 +1,5 @@
 package org.skep.backup.file;
 
-import org.skep.store.inventory.Inventory;
-
 import java.time.Instant;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -11,6 +9,7 @@ import org.skep.protocol.HostPaths;
 import org.skep.protocol.extension.PluginResources;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.store.View;
+import org.skep.store.inventory.Inventory;
 
 /**
  * A snapshot of the swarm's state, including its secrets and the CA's private key.

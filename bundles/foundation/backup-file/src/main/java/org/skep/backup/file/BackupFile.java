@@ -1,7 +1,5 @@
 package org.skep.backup.file;
 
-import org.skep.store.inventory.Inventory;
-
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,10 +33,11 @@ import org.skep.protocol.Times;
 import org.skep.protocol.store.BackupHeader;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.value.ByteSize;
+import org.skep.rules.migration.StateMigration;
 import org.skep.store.HeapCost;
 import org.skep.store.View;
 import org.skep.store.inventory.Drafts;
-import org.skep.rules.migration.StateMigration;
+import org.skep.store.inventory.Inventory;
 
 /**
  * Encrypts and decrypts backup files with a passphrase. Numbers are big-endian. The columns are offset and length:

@@ -9,8 +9,8 @@ import java.util.Random;
 import java.util.function.Supplier;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.daemon.Endpoint;
 import org.skep.api.node.NodeIdentity;
+import org.skep.daemon.Endpoint;
 import org.skep.protocol.IssueNodeCertificateRequest;
 
 /** Requests a node's next certificate from the managers. */

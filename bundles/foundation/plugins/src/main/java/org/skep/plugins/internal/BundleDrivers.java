@@ -8,8 +8,8 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.skep.api.network.NetworkDriver;
-import org.skep.daemon.SwarmBundles.Drivers;
 import org.skep.api.volume.VolumeDriver;
+import org.skep.daemon.SwarmBundles.Drivers;
 
 /** The volume and network drivers of a bundle. */
 record BundleDrivers(Bundle bundle, Collection<ComponentDescriptionDTO> components) {

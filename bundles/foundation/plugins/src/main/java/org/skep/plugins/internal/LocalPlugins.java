@@ -18,8 +18,8 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.node.NodeConfig;
-import org.skep.daemon.SwarmBundles.Drivers;
 import org.skep.daemon.DisabledBundles;
+import org.skep.daemon.SwarmBundles.Drivers;
 import org.skep.plugins.BundleChange;
 import org.skep.plugins.BundleInfo;
 import org.skep.plugins.BundleInfo.Origin;
@@ -256,6 +256,7 @@ public final class LocalPlugins implements Plugins {
 
     private static boolean isRequiredByShell(Bundle bundle) {
         return bundle.getSymbolicName().equals("org.skep.shell")
+                || bundle.getSymbolicName().equals("org.skep.access")
                 || bundle.getSymbolicName().equals("org.apache.felix.scr")
                 || bundle.getSymbolicName().equals("org.skep.shell.commands");
     }

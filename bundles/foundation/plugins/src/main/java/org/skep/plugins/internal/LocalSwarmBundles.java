@@ -20,8 +20,8 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.node.Departure;
 import org.skep.api.node.NodeConfig;
-import org.skep.daemon.SwarmBundles;
 import org.skep.daemon.DisabledBundles;
+import org.skep.daemon.SwarmBundles;
 import org.skep.plugins.Plugins;
 
 /** Installs swarm plug-ins in the local framework, with the same checks as {@code bundle install}. */

@@ -10,9 +10,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.osgi.framework.Bundle;
 import org.skep.api.SkepException;
-import org.skep.daemon.SwarmBundles;
 import org.skep.api.util.Backoff;
 import org.skep.api.util.Threads;
+import org.skep.daemon.SwarmBundles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

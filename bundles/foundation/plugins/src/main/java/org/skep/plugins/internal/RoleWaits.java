@@ -7,13 +7,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
+import org.skep.api.node.NodeCredentials;
+import org.skep.api.node.SwarmMembership;
 import org.skep.daemon.KnownManagers;
 import org.skep.daemon.ManagerStart;
 import org.skep.daemon.NodeAddresses;
-import org.skep.api.node.NodeCredentials;
 import org.skep.daemon.NodeFacts;
 import org.skep.daemon.StateCipher;
-import org.skep.api.node.SwarmMembership;
 
 /** Finds the components that wait for a role that this node does not have, directly or through other components. */
 record RoleWaits(ServiceComponentRuntime runtime) {

@@ -19,9 +19,9 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.SynchronousBundleListener;
 import org.skep.api.check.Finding;
 import org.skep.api.network.NetworkDriver;
+import org.skep.api.volume.VolumeDriver;
 import org.skep.daemon.DriverUsageSource;
 import org.skep.daemon.SwarmBundles;
-import org.skep.api.volume.VolumeDriver;
 import org.skep.plugins.Plugins;
 
 /** Tests changes of bundles that add or drop the name of a driver. */

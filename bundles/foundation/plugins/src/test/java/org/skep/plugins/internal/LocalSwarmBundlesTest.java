@@ -34,9 +34,9 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.SynchronousBundleListener;
 import org.skep.api.SkepException;
+import org.skep.api.util.Threads;
 import org.skep.daemon.SwarmBundles;
 import org.skep.daemon.SwarmBundles.State;
-import org.skep.api.util.Threads;
 import org.skep.plugins.BundleInfo;
 import org.skep.plugins.Plugins;
 

@@ -25,12 +25,12 @@ import org.skep.protocol.volume.HostPathUse;
 import org.skep.protocol.volume.Slots;
 import org.skep.protocol.volume.SourceDirectory;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.store.Transaction;
 import org.skep.rules.volume.MountKind;
 import org.skep.rules.volume.Source;
 import org.skep.rules.volume.SourceRecords;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.Transaction;
 
 /**
  * Creates the records of sources from the running tasks, then from the services' former records, and then from the

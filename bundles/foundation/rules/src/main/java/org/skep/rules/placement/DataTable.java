@@ -1,7 +1,5 @@
 package org.skep.rules.placement;
 
-import org.skep.store.inventory.Drafts;
-
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -37,8 +35,6 @@ import org.skep.protocol.volume.DataRow.Result;
 import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.store.Transaction;
-import org.skep.store.View;
 import org.skep.rules.volume.DataNode;
 import org.skep.rules.volume.DrainRules;
 import org.skep.rules.volume.ImageVolumeRecords;
@@ -49,6 +45,9 @@ import org.skep.rules.volume.SourceGroup;
 import org.skep.rules.volume.SourceRecords;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.Transaction;
+import org.skep.store.View;
+import org.skep.store.inventory.Drafts;
 
 /** Predicts, with the scheduler's own rules, what an update, a drain and a node failure do to the data of services. */
 public final class DataTable {

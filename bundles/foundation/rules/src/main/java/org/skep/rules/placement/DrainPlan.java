@@ -1,7 +1,5 @@
 package org.skep.rules.placement;
 
-import org.skep.store.inventory.Drafts;
-
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
@@ -27,12 +25,13 @@ import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Volume;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.rules.SpecsInUse;
-import org.skep.store.Transaction;
-import org.skep.store.View;
 import org.skep.rules.volume.DrainRules;
 import org.skep.rules.volume.Source;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.Transaction;
+import org.skep.store.View;
+import org.skep.store.inventory.Drafts;
 
 /** Drains a node in a copy of the state, with the drain's own checks, and assumes that images and programs work. */
 public final class DrainPlan {

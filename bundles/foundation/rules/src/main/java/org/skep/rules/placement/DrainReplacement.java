@@ -7,8 +7,8 @@ import java.util.Optional;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.placement.NodeRules;
-import org.skep.store.View;
 import org.skep.rules.volume.DrainRules;
+import org.skep.store.View;
 
 /** Tasks that leave their node for a drain or a reboot. The node must become empty, so a task stops if it fits nowhere. */
 public final class DrainReplacement extends Replacement {

@@ -12,9 +12,9 @@ import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.Times;
 import org.skep.protocol.placement.SlotHealth;
-import org.skep.store.View;
 import org.skep.rules.volume.DrainRules;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /**
  * The tasks of a service that a stop-first drain handles next. They still need a {@link ReplacementCheck}.

@@ -21,17 +21,17 @@ import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.HostPathUse;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.store.Store;
-import org.skep.store.TableIndex;
-import org.skep.store.Transaction;
-import org.skep.store.View;
-import org.skep.store.loop.Batches;
 import org.skep.rules.volume.MountKind;
 import org.skep.rules.volume.NestedPaths;
 import org.skep.rules.volume.Source;
 import org.skep.rules.volume.SourceRecords;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.Store;
+import org.skep.store.TableIndex;
+import org.skep.store.Transaction;
+import org.skep.store.View;
+import org.skep.store.loop.Batches;
 
 /** Determines once for each service whether the operator has provided a host path, and whether the path is shared. */
 public record HostPathSurvey(View view, MountSearch search) {

@@ -23,8 +23,8 @@ import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.value.GoDuration;
 import org.skep.rules.RegistryAuthInjector;
-import org.skep.store.View;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /**
  * The part of a {@link ReplacementCheck} that takes time: destinations pull the image before the old tasks stop. Only the

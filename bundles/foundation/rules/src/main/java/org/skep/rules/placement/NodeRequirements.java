@@ -16,8 +16,8 @@ import org.skep.protocol.Platform;
 import org.skep.protocol.Task;
 import org.skep.protocol.placement.Constraint;
 import org.skep.protocol.placement.StockEngine;
-import org.skep.store.View;
 import org.skep.rules.volume.ImageVolumeRecords;
+import org.skep.store.View;
 
 /**
  * The requirements of a task that do not depend on a node's load. Many services have equal requirements and can share a

@@ -14,8 +14,8 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.rules.SpecsInUse;
-import org.skep.store.View;
 import org.skep.rules.placement.Verdict.Cause;
+import org.skep.store.View;
 
 /**
  * The working tasks that an operation would stop, as the input of a {@link ReplacementCheck}. The operations differ in

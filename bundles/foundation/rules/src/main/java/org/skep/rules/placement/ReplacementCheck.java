@@ -18,10 +18,10 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.session.NodeRequestBroker;
-import org.skep.store.View;
 import org.skep.rules.placement.Replacement.Group;
 import org.skep.rules.placement.Verdict.Cause;
 import org.skep.rules.placement.Verdict.State;
+import org.skep.store.View;
 
 /**
  * Decides whether working tasks may stop. Their replacements must have the sources of their mounts, their image, their

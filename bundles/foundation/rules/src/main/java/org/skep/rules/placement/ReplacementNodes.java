@@ -24,11 +24,11 @@ import org.skep.protocol.advice.RecoveryAdvice;
 import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.placement.PublishedPorts;
 import org.skep.rules.SpecsInUse;
-import org.skep.store.View;
 import org.skep.rules.volume.DataNode;
 import org.skep.rules.volume.DrainRules;
 import org.skep.rules.volume.SourceGroup;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /**
  * The part of a {@link ReplacementCheck} that finds nodes, with the scheduler's own filters. An instance counts each

@@ -24,11 +24,11 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.placement.BindMounts;
-import org.skep.store.View;
 import org.skep.rules.placement.Verdict.Cause;
 import org.skep.rules.volume.DataNode;
 import org.skep.rules.volume.SourceGroup;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /**
  * The tasks of services that a deploy or a rollback removes, and creates again with another name or mode. Such tasks

@@ -25,13 +25,13 @@ import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.HostPathUse;
 import org.skep.protocol.volume.SourceDirectory;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.store.View;
 import org.skep.rules.volume.MountKind;
 import org.skep.rules.volume.NestedPaths;
 import org.skep.rules.volume.Source;
 import org.skep.rules.volume.SourceGroup;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /** Decides from a search whether a node has the sources of a task. The node checks again when the task starts. */
 public record SourceCheck(View view, MountSearch search, Task task) {

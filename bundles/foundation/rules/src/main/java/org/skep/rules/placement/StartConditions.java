@@ -7,8 +7,8 @@ import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.rules.SpecsInUse;
 import org.skep.rules.StartOrder;
-import org.skep.store.View;
 import org.skep.rules.volume.DrainRules;
+import org.skep.store.View;
 
 /** The part of a {@link ReplacementCheck} for dependencies. */
 record StartConditions(View view) {

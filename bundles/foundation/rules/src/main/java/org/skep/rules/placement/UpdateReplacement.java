@@ -14,8 +14,8 @@ import org.skep.protocol.Task;
 import org.skep.protocol.placement.NodeRules;
 import org.skep.rules.SpecsInUse;
 import org.skep.rules.StartOrder;
-import org.skep.store.View;
 import org.skep.rules.placement.Verdict.Cause;
+import org.skep.store.View;
 
 /** The next step of a rolling update. */
 public final class UpdateReplacement extends Replacement {

@@ -7,9 +7,9 @@ import org.skep.protocol.Node;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.store.View;
 import org.skep.rules.placement.Verdict.Cause;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /** Tasks that stop for an operation on a volume, and start again on the node that has the data afterwards. */
 public final class VolumeReplacement extends Replacement {

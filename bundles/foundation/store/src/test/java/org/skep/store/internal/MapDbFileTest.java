@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.mapdb.DB;
 import org.mapdb.DBMaker;
 import org.mapdb.Serializer;
-import org.skep.daemon.StateCipher;
 import org.skep.api.testing.TestCipher;
+import org.skep.daemon.StateCipher;
 import org.skep.store.Kind;
 
 class MapDbFileTest {

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import org.apache.sshd.common.config.keys.AuthorizedKeyEntry;
 import org.apache.sshd.common.config.keys.KeyUtils;
 import org.apache.sshd.common.config.keys.PublicKeyEntryResolver;
-import org.skep.api.SkepException;
 import org.skep.access.keys.JdkEd25519;
+import org.skep.api.SkepException;
 
 /**
  * A line of {@code authorized_keys}.

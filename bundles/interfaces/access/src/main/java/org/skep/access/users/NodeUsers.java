@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.skep.access.keys.JdkEd25519;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
@@ -20,7 +21,6 @@ import org.skep.control.access.UserRules;
 import org.skep.protocol.access.SwarmAccess;
 import org.skep.protocol.access.SwarmUser;
 import org.skep.protocol.access.UserCredential;
-import org.skep.access.keys.JdkEd25519;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.access.keys.KeyFiles;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
-import org.skep.access.keys.KeyFiles;
 
 class FileUsersTest {
 

@@ -23,9 +23,9 @@ import org.skep.protocol.Service;
 import org.skep.protocol.extension.PluginResource;
 import org.skep.protocol.extension.PluginResources;
 import org.skep.protocol.revision.Revision;
+import org.skep.rules.Revisions;
 import org.skep.store.Kind;
 import org.skep.store.Position.Changed;
-import org.skep.rules.Revisions;
 import org.skep.store.View;
 
 /** Presents the differences between two states of the store to one plug-in. */

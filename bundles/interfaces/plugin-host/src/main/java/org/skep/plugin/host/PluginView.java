@@ -35,14 +35,14 @@ import org.skep.protocol.Service;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.extension.PluginResource;
 import org.skep.protocol.extension.PluginResources;
-import org.skep.store.Capacity;
 import org.skep.rules.Dependents;
-import org.skep.store.Quorum;
 import org.skep.rules.Revisions;
 import org.skep.rules.SpecsInUse;
+import org.skep.rules.volume.DrainRules;
+import org.skep.store.Capacity;
+import org.skep.store.Quorum;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
-import org.skep.rules.volume.DrainRules;
 
 /** Presents a state of the store to one plug-in. Objects are converted when the plug-in reads them. */
 class PluginView implements SwarmView {

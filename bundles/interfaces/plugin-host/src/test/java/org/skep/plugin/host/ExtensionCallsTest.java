@@ -20,6 +20,7 @@ import org.skep.api.swarm.RestoreOptOut;
 import org.skep.api.swarm.Setting;
 import org.skep.api.swarm.Settings;
 import org.skep.api.swarm.Swarm;
+import org.skep.backup.file.Backup;
 import org.skep.control.LeaderStub;
 import org.skep.control.access.Principal;
 import org.skep.control.access.UserRules;
@@ -38,7 +39,6 @@ import org.skep.protocol.extension.PurgePluginRequest;
 import org.skep.protocol.extension.SetPluginSettingsRequest;
 import org.skep.protocol.revision.Requester;
 import org.skep.stacks.StacksFixture;
-import org.skep.backup.file.Backup;
 import org.skep.store.testing.ManualLoops;
 
 /** Tests the transactions and settings of plug-ins through a manager that is not the leader. */

@@ -2,8 +2,8 @@ package org.skep.shell.session;
 
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.skep.api.command.Role;
 import org.skep.access.users.Login;
+import org.skep.api.command.Role;
 
 /**
  * The authenticated user of a session.

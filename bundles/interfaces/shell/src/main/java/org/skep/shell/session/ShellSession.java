@@ -16,6 +16,10 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
+import org.skep.access.audit.Audit;
+import org.skep.access.audit.AuditEvent;
+import org.skep.access.users.Login;
+import org.skep.access.users.LoginSession;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
@@ -23,11 +27,7 @@ import org.skep.api.file.FileContent;
 import org.skep.api.file.IoReasons;
 import org.skep.api.util.RequestMemory;
 import org.skep.control.access.Principal;
-import org.skep.access.audit.Audit;
-import org.skep.access.audit.AuditEvent;
 import org.skep.shell.line.LineInput;
-import org.skep.access.users.Login;
-import org.skep.access.users.LoginSession;
 
 /** The session that commands run in. Pipes and scripts run in copies that have different streams but share state. */
 public final class ShellSession implements LoginSession {

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.sshd.common.config.keys.KeyUtils;
 import org.apache.sshd.common.config.keys.OpenSshCertificate;
-import org.skep.api.SkepException;
 import org.skep.access.users.KeyOptions;
+import org.skep.api.SkepException;
 
 /** The key or certificate of a login. MINA checks a certificate's signature. */
 record OfferedKey(String user, PublicKey key, InetAddress client) {

@@ -19,10 +19,10 @@ import org.apache.sshd.server.auth.pubkey.PublickeyAuthenticator;
 import org.apache.sshd.server.session.ServerSession;
 import org.skep.access.audit.Audit;
 import org.skep.access.audit.AuditEvent;
-import org.skep.shell.session.SessionIdentity;
 import org.skep.access.users.FileUsers;
 import org.skep.access.users.Login;
 import org.skep.access.users.NodeUsers;
+import org.skep.shell.session.SessionIdentity;
 
 /** Authenticates SSH public keys, and records logins, logouts and failed logins in the audit log. */
 final class SshAuthenticator implements PublickeyAuthenticator, SessionListener {

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.access.audit.AuditLog;
 import org.skep.api.command.StackScope;
 import org.skep.api.node.NodeConfig;
 import org.skep.shell.FakeCommands;
-import org.skep.access.audit.AuditLog;
 import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.run.Shell;
 

@@ -29,14 +29,14 @@ import org.apache.sshd.common.util.net.SshdSocketAddress;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.skep.access.keys.KeyFiles;
+import org.skep.access.users.NodeUsers;
+import org.skep.access.users.UserKey;
 import org.skep.api.command.Role;
 import org.skep.api.command.StackScope;
 import org.skep.api.node.NodeConfig;
 import org.skep.shell.budget.MemoryBudget;
-import org.skep.access.keys.KeyFiles;
 import org.skep.shell.run.Shell;
-import org.skep.access.users.NodeUsers;
-import org.skep.access.users.UserKey;
 
 /** Tests authentication, authorization and limits of the SSH server. */
 class SshAccessTest extends SshServerSetup {

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.skep.api.command.Role;
 import org.skep.access.users.UserKey;
+import org.skep.api.command.Role;
 
 class SshKeyTypesTest extends SshServerSetup {
 

@@ -25,16 +25,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.access.audit.AuditEvent;
+import org.skep.access.audit.AuditLog;
+import org.skep.access.keys.KeyFiles;
+import org.skep.access.users.FileUsers;
+import org.skep.access.users.NodeUsers;
 import org.skep.api.command.StackScope;
 import org.skep.api.node.NodeConfig;
 import org.skep.shell.FakeCommands;
-import org.skep.access.audit.AuditEvent;
-import org.skep.access.audit.AuditLog;
 import org.skep.shell.budget.MemoryBudget;
-import org.skep.access.keys.KeyFiles;
 import org.skep.shell.run.Shell;
-import org.skep.access.users.FileUsers;
-import org.skep.access.users.NodeUsers;
 
 /** Base class that starts an SSH server on a free port, and a client. */
 @Timeout(60)

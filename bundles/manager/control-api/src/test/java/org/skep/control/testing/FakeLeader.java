@@ -1,10 +1,5 @@
 package org.skep.control.testing;
 
-import org.skep.protocol.control.ListRequest;
-import org.skep.protocol.Annotations;
-import org.skep.control.Stacks;
-import org.skep.protocol.PreStartSteps;
-import org.skep.control.status.ServiceTasks;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -19,14 +14,19 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.skep.api.SkepException;
+import org.skep.control.Stacks;
+import org.skep.control.status.ServiceTasks;
+import org.skep.protocol.Annotations;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.Done;
+import org.skep.protocol.control.ListRequest;
 import org.skep.protocol.control.NetworkList;
 import org.skep.protocol.control.NodeList;
 import org.skep.protocol.control.Reference;
@@ -54,16 +54,20 @@ public final class FakeLeader extends Channel {
         });
     }
 
-    public FakeLeader services(Supplier<List<Service>> all) { services = all;
+    public FakeLeader services(Supplier<List<Service>> all) {
+        services = all;
         on(
                 ControlGrpc.getGetServiceMethod(),
                 request -> find("service", all.get(), request.getReference(), Service::getId, Names::of));
-        return on(
-                ControlGrpc.getListServicesMethod(),
-                request -> ServiceList.newBuilder().addAllServices(all.get().stream().filter(service -> isInStack(request, service.getSpec().getAnnotations())).toList()).build());
+        return on(ControlGrpc.getListServicesMethod(), request -> ServiceList.newBuilder()
+                .addAllServices(all.get().stream()
+                        .filter(service -> isInStack(request, service.getSpec().getAnnotations()))
+                        .toList())
+                .build());
     }
 
-    public FakeLeader nodes(Supplier<List<Node>> all) { nodes = all;
+    public FakeLeader nodes(Supplier<List<Node>> all) {
+        nodes = all;
         on(
                 ControlGrpc.getGetNodeMethod(),
                 request -> find("node", all.get(), request.getReference(), Node::getId, node -> node.getDescription()
@@ -103,16 +107,29 @@ public final class FakeLeader extends Channel {
                 ControlGrpc.getGetTaskMethod(),
                 request -> find("task", all.get(), request.getReference(), Task::getId, Task::getId));
         return on(
-                ControlGrpc.getListTasksMethod(), request -> request.getCountsOnly()
-? TaskList.newBuilder().addAllCounts(ServiceTasks.count(services.get(), id -> all.get().stream().filter(task -> task.getServiceId().equals(id) && !PreStartSteps.isStep(task)).toList(), nodes.get())).build()
-: TaskList.newBuilder().addAllTasks(all.get().stream().filter(task -> isInStack(request, task.getServiceAnnotations())).toList()).build());
+                ControlGrpc.getListTasksMethod(),
+                request -> request.getCountsOnly()
+                        ? TaskList.newBuilder()
+                                .addAllCounts(ServiceTasks.count(
+                                        services.get(),
+                                        id -> all.get().stream()
+                                                .filter(task ->
+                                                        task.getServiceId().equals(id) && !PreStartSteps.isStep(task))
+                                                .toList(),
+                                        nodes.get()))
+                                .build()
+                        : TaskList.newBuilder()
+                                .addAllTasks(all.get().stream()
+                                        .filter(task -> isInStack(request, task.getServiceAnnotations()))
+                                        .toList())
+                                .build());
     }
 
     private static boolean isInStack(ListRequest request, Annotations annotations) {
-return request.getStack().isEmpty() || request.getStack().equals(Stacks.nameOf(annotations));
-}
+        return request.getStack().isEmpty() || request.getStack().equals(Stacks.nameOf(annotations));
+    }
 
-private static <T> T find(
+    private static <T> T find(
             String kind, List<T> objects, String reference, Function<T, String> id, Function<T, String> name) {
         return objects.stream()
                 .filter(object ->

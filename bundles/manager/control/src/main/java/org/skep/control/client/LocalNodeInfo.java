@@ -11,12 +11,12 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.StackScope;
 import org.skep.api.file.IoReasons;
-import org.skep.daemon.ManagerStart;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmMembership;
 import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.UserRules;
 import org.skep.control.support.DynamicReference;
+import org.skep.daemon.ManagerStart;
 import org.skep.protocol.AccessFiles;
 import org.skep.protocol.access.NodeAccess;
 

@@ -3,8 +3,8 @@ package org.skep.control.client;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.skep.control.SwarmLifecycle;
 import org.skep.backup.file.Backup;
+import org.skep.control.SwarmLifecycle;
 
 /** A node whose keys are locked. */
 final class LockedSwarm implements SwarmLifecycle {

@@ -25,9 +25,9 @@ import org.skep.protocol.access.NodeAccess;
 import org.skep.protocol.plugin.PluginList;
 import org.skep.protocol.upgrade.NextVersion;
 import org.skep.protocol.upgrade.Upgrade;
+import org.skep.rules.RegistryAuthInjector;
 import org.skep.store.Change;
 import org.skep.store.Kind;
-import org.skep.rules.RegistryAuthInjector;
 import org.skep.store.View;
 
 /** Tracks the assignments that were sent to one node, and builds the numbered messages that update them. */

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.skep.api.SkepException;
-import org.skep.daemon.Endpoint;
 import org.skep.api.util.Backoff;
+import org.skep.daemon.Endpoint;
 import org.skep.protocol.Node;
 import org.skep.store.View;
 

@@ -14,8 +14,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.skep.daemon.Endpoint;
 import org.skep.api.util.Threads;
+import org.skep.daemon.Endpoint;
 
 /**
  * Probes a host by connecting to a TCP port. A refused connection counts as a response, because only a host that is off

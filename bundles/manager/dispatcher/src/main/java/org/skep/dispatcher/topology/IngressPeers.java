@@ -9,8 +9,8 @@ import org.skep.protocol.Network;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.placement.ConstraintRejection;
-import org.skep.store.Change;
 import org.skep.rules.IngressNetworks;
+import org.skep.store.Change;
 import org.skep.store.Kind;
 import org.skep.store.View;
 

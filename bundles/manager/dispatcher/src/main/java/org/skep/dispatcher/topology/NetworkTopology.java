@@ -19,8 +19,8 @@ import org.skep.protocol.Node;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.network.HostNetwork;
-import org.skep.store.Change;
 import org.skep.rules.Dependents;
+import org.skep.store.Change;
 import org.skep.store.Kind;
 import org.skep.store.View;
 

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.skep.backup.file.Backup;
 import org.skep.node.lifecycle.ForcedClusterState;
 import org.skep.node.state.NodeRecord;
 import org.skep.protocol.Certificate;
@@ -21,9 +22,8 @@ import org.skep.protocol.extension.PluginResources;
 import org.skep.protocol.volume.SnapshotHold;
 import org.skep.rules.Revisions;
 import org.skep.rules.SpecsInUse;
-import org.skep.store.View;
-import org.skep.backup.file.Backup;
 import org.skep.rules.volume.UnverifiedVolumes;
+import org.skep.store.View;
 
 /**
  * The objects of a swarm that is restored from a backup. The former managers are demoted. Workers that reconnect keep

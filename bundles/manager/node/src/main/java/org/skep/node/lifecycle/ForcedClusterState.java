@@ -9,8 +9,8 @@ import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Peer;
-import org.skep.store.Transaction;
 import org.skep.rules.volume.UnverifiedVolumes;
+import org.skep.store.Transaction;
 
 /** The store changes for {@code --force-new-cluster}, which make this node the only manager. */
 public record ForcedClusterState(NodeRecord self) {

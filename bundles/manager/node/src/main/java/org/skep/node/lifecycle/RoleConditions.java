@@ -8,13 +8,13 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceFactory;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.condition.Condition;
+import org.skep.api.node.Roles;
+import org.skep.api.node.SwarmMembership;
 import org.skep.daemon.KnownManagers;
 import org.skep.daemon.ManagerStart;
 import org.skep.daemon.NodeAddresses;
 import org.skep.daemon.NodeFacts;
 import org.skep.daemon.RoleChangeError;
-import org.skep.api.node.Roles;
-import org.skep.api.node.SwarmMembership;
 
 /**
  * Registers this node's membership and roles as OSGi services. Each role is an OSGi {@link Condition}: the role's

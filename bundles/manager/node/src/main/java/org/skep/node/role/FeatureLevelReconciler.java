@@ -6,11 +6,11 @@ import org.skep.protocol.Cluster;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Node;
 import org.skep.protocol.upgrade.UpgradeOrder;
+import org.skep.rules.migration.StateMigration;
 import org.skep.store.Change;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Reconciler;
-import org.skep.rules.migration.StateMigration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

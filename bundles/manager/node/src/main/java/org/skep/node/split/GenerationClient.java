@@ -53,7 +53,7 @@ record GenerationClient(Supplier<Connections> connections) {
                 (stub, to) -> stub.supersede(report.signed(), to));
     }
 
-    /** @param unimplemented stands for the response of a manager whose version lacks the service */
+    /** @param unimplemented stands for the response of a manager that does not provide the service */
     private <T> Map<Endpoint, T> call(
             Set<Endpoint> managers, int limit, T unimplemented, BiConsumer<GenerationsStub, StreamObserver<T>> method)
             throws InterruptedException {

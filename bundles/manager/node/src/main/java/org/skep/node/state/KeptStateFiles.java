@@ -12,10 +12,10 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.api.file.DurableFile;
-import org.skep.pki.UnlockKey;
 import org.skep.backup.file.Backup;
 import org.skep.backup.file.BackupFile;
 import org.skep.backup.file.Passphrase;
+import org.skep.pki.UnlockKey;
 
 /**
  * The files of a manager that steps down. A marker exists until the node has a worker certificate. A backup is named

@@ -2,10 +2,10 @@ package org.skep.node.state;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.skep.api.node.SwarmMembership;
 import org.skep.daemon.Endpoint;
 import org.skep.daemon.KnownManagers;
 import org.skep.daemon.ManagerStart;
-import org.skep.api.node.SwarmMembership;
 
 /**
  * The membership data that a node stores in {@code node.json} and reads at startup.

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.SkepException;
-import org.skep.daemon.Endpoint;
 import org.skep.control.SwarmLifecycle.Addresses;
+import org.skep.daemon.Endpoint;
 import org.skep.node.FakeNetwork;
 import org.skep.node.state.AddressConfig;
 

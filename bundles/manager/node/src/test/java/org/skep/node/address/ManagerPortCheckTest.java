@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.SkepException;
-import org.skep.daemon.Endpoint;
 import org.skep.api.testing.FreePort;
+import org.skep.daemon.Endpoint;
 
 class ManagerPortCheckTest {
 

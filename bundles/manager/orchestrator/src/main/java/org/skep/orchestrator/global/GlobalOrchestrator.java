@@ -13,8 +13,8 @@ import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.placement.Outdated;
-import org.skep.store.View;
 import org.skep.rules.volume.DrainRules;
+import org.skep.store.View;
 
 /** Orchestrates global services, which run one task on every node that meets their constraints. */
 public final class GlobalOrchestrator implements ModeOrchestrator {

@@ -10,9 +10,9 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.placement.ConstraintRejection;
-import org.skep.store.View;
 import org.skep.rules.volume.DrainRules;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /** Predicates and timestamps for the state of a task. */
 public final class TaskStates {

@@ -24,14 +24,14 @@ import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.rules.SpecsInUse;
-import org.skep.store.Store;
-import org.skep.store.View;
-import org.skep.store.loop.Batches;
 import org.skep.rules.placement.DrainReplacement;
 import org.skep.rules.placement.DrainTurn;
 import org.skep.rules.placement.ReplacementCheck;
 import org.skep.rules.placement.Verdict;
 import org.skep.rules.volume.DrainRules;
+import org.skep.store.Store;
+import org.skep.store.View;
+import org.skep.store.loop.Batches;
 
 /** The next step of the drains of one service. The step is derived from the stored tasks, so any leader can continue. */
 final class ServiceDrain {

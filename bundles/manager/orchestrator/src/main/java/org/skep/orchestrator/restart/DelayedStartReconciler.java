@@ -17,6 +17,7 @@ import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
+import org.skep.rules.volume.Sources;
 import org.skep.store.Change;
 import org.skep.store.Kind;
 import org.skep.store.Store;
@@ -24,7 +25,6 @@ import org.skep.store.View;
 import org.skep.store.loop.Batches;
 import org.skep.store.loop.Reconciler;
 import org.skep.store.loop.Timers;
-import org.skep.rules.volume.Sources;
 
 /**
  * Starts tasks with the desired state READY once the restart delay has elapsed and the old tasks being replaced have

@@ -17,9 +17,9 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.placement.Outdated;
 import org.skep.rules.SpecsInUse;
-import org.skep.store.View;
 import org.skep.rules.volume.DrainRules;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /** Replaces tasks that have ended or whose node is down or drained, and leaves one active task in each slot. */
 public final class RestartSupervisor {

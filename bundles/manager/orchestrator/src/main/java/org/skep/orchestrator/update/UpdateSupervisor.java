@@ -24,12 +24,12 @@ import org.skep.protocol.UpdateImage;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.rules.Revisions;
 import org.skep.rules.SpecsInUse;
+import org.skep.rules.placement.ReplacementCheck;
+import org.skep.rules.placement.Verdict;
 import org.skep.store.Store;
 import org.skep.store.Transaction;
 import org.skep.store.loop.Loop.Timer;
 import org.skep.store.loop.Timers;
-import org.skep.rules.placement.ReplacementCheck;
-import org.skep.rules.placement.Verdict;
 
 /** Starts, advances and completes the rolling updates of services. */
 public final class UpdateSupervisor {

@@ -13,9 +13,9 @@ import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.upgrade.Upgrade;
+import org.skep.rules.SpecsInUse;
 import org.skep.store.Consensus;
 import org.skep.store.Quorum;
-import org.skep.rules.SpecsInUse;
 import org.skep.store.View;
 
 /** Finds the conditions that block the next step of an upgrade. */

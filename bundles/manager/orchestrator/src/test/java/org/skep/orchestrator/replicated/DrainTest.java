@@ -26,9 +26,9 @@ import org.skep.protocol.UpdateChecks;
 import org.skep.protocol.UpdateConfig;
 import org.skep.protocol.UpdateConfig.UpdateOrder;
 import org.skep.protocol.UpdateStatus;
+import org.skep.rules.volume.DrainRules;
 import org.skep.store.loop.Loop;
 import org.skep.store.loop.Timers;
-import org.skep.rules.volume.DrainRules;
 
 class DrainTest {
 

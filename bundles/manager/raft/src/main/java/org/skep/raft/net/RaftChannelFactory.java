@@ -13,9 +13,9 @@ import javax.net.ssl.TrustManager;
 import org.jgroups.JChannel;
 import org.jgroups.stack.DiagnosticsHandler;
 import org.jgroups.stack.Protocol;
+import org.skep.api.node.NodeCredentials;
 import org.skep.daemon.Endpoint;
 import org.skep.daemon.NodeAddresses;
-import org.skep.api.node.NodeCredentials;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

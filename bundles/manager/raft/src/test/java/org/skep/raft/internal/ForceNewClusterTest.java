@@ -12,13 +12,13 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.skep.daemon.ManagerStart;
 import org.skep.api.testing.TestCipher;
+import org.skep.daemon.ManagerStart;
 import org.skep.store.View;
-import org.skep.store.inventory.Inventory;
 import org.skep.store.generation.Generation;
 import org.skep.store.internal.DelayedPersistence;
 import org.skep.store.internal.ReplicatedStore;
+import org.skep.store.inventory.Inventory;
 
 /** Tests the log after force-new-cluster. */
 class ForceNewClusterTest {

@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.skep.api.SkepException;
+import org.skep.api.testing.TestAuthority;
 import org.skep.daemon.Endpoint;
 import org.skep.daemon.ManagerStart;
-import org.skep.api.testing.TestAuthority;
 import org.skep.store.Consensus;
 
 /**

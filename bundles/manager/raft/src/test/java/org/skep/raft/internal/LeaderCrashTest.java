@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.SkepException;
-import org.skep.daemon.ManagerStart;
 import org.skep.api.testing.TestAuthority;
+import org.skep.daemon.ManagerStart;
 import org.skep.protocol.Config;
 
 /**

@@ -18,9 +18,9 @@ import javax.net.ssl.TrustManager;
 import org.jgroups.Version;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.api.node.NodeCredentials;
 import org.skep.daemon.Endpoint;
 import org.skep.daemon.ManagerStart;
-import org.skep.api.node.NodeCredentials;
 import org.skep.raft.net.HeartbeatProtocol;
 
 /** Tests that managers of adjacent releases can communicate, regardless of their JGroups versions. */

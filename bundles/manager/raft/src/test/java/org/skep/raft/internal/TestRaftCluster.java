@@ -9,12 +9,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.skep.daemon.Endpoint;
-import org.skep.daemon.ManagerStart;
-import org.skep.daemon.NodeAddresses;
 import org.skep.api.node.NodeCredentials;
 import org.skep.api.node.NodeIdentity;
 import org.skep.api.testing.TestAuthority;
+import org.skep.daemon.Endpoint;
+import org.skep.daemon.ManagerStart;
+import org.skep.daemon.NodeAddresses;
 
 /** A set of managers on loopback that have each other's addresses. */
 final class TestRaftCluster {

@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.skep.daemon.StateCipher;
 import org.skep.api.testing.TestCipher;
+import org.skep.daemon.StateCipher;
 import org.skep.raft.LogRepair;
 
 class EntryLogTest {

@@ -12,12 +12,12 @@ import org.skep.api.scheduling.PlacementStrategy;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.scheduler.strategy.StrategyAdapter;
-import org.skep.scheduler.strategy.StrategyException;
-import org.skep.store.View;
 import org.skep.rules.placement.NodeRequirements;
 import org.skep.rules.placement.PlacementNode;
 import org.skep.rules.placement.TaskRequirements;
+import org.skep.scheduler.strategy.StrategyAdapter;
+import org.skep.scheduler.strategy.StrategyException;
+import org.skep.store.View;
 
 /** All nodes and their assigned tasks, updated incrementally. */
 public final class NodeIndex {

@@ -5,10 +5,10 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.skep.scheduler.strategy.StrategyAdapter;
 import org.skep.rules.placement.NodeFilter;
 import org.skep.rules.placement.PlacementNode;
 import org.skep.rules.placement.TaskRequirements;
+import org.skep.scheduler.strategy.StrategyAdapter;
 
 /**
  * The nodes that meet one set of node requirements, ordered by one strategy and indexed by their task count per

@@ -11,8 +11,8 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.placement.ConstraintRejection;
-import org.skep.store.View;
 import org.skep.rules.placement.SpecKey;
+import org.skep.store.View;
 
 /**
  * Counts recent task failures by spec version and node. A node is faulty for a spec after five failures in five

@@ -17,14 +17,14 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.placement.InvalidConstraintException;
 import org.skep.protocol.placement.Rebalancer.Move;
-import org.skep.scheduler.index.NodeIndex;
-import org.skep.scheduler.index.RecentFailures;
-import org.skep.store.View;
 import org.skep.rules.placement.NodeFilter;
 import org.skep.rules.placement.PlacementNode;
 import org.skep.rules.placement.TaskRequirements;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.scheduler.index.NodeIndex;
+import org.skep.scheduler.index.RecentFailures;
+import org.skep.store.View;
 
 /**
  * Simulates task moves on a copy of the node index. These tasks never move:

@@ -9,11 +9,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.skep.api.scheduling.PlacementStrategy;
-import org.skep.scheduler.strategy.StrategyAdapter;
-import org.skep.scheduler.strategy.StrategyRegistry;
 import org.skep.rules.placement.PlacementNode;
 import org.skep.rules.placement.SpreadLabel;
 import org.skep.rules.placement.TaskRequirements;
+import org.skep.scheduler.strategy.StrategyAdapter;
+import org.skep.scheduler.strategy.StrategyRegistry;
 
 /**
  * Plans the moves that balance the swarm. The planner first balances each service, by spread preferences and then by

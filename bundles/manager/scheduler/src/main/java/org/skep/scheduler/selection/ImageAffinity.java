@@ -6,9 +6,9 @@ import java.util.stream.Collectors;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.rules.placement.PlacementNode;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.store.View;
-import org.skep.rules.placement.PlacementNode;
 
 /** Finds the nodes that lack a task's image. */
 public record ImageAffinity(View view, NodeIndex index) {

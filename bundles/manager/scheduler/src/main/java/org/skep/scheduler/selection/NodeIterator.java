@@ -6,9 +6,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Set;
+import org.skep.rules.placement.PlacementNode;
 import org.skep.scheduler.index.NodePool;
 import org.skep.scheduler.index.TaskCountIndex;
-import org.skep.rules.placement.PlacementNode;
 
 /**
  * Iterates over a pool in order of preference for one group of tasks: by the number of the service's tasks, then by

@@ -1,8 +1,8 @@
 package org.skep.scheduler.selection;
 
 import java.util.Map;
-import org.skep.scheduler.strategy.StrategyAdapter;
 import org.skep.rules.placement.PlacementNode;
+import org.skep.scheduler.strategy.StrategyAdapter;
 
 /**
  * Scores nodes for one group of tasks.

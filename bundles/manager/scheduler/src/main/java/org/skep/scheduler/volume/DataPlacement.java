@@ -18,11 +18,6 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.scheduler.index.NodeIndex;
-import org.skep.scheduler.index.RecentFailures;
-import org.skep.store.Transaction;
-import org.skep.store.View;
-import org.skep.store.inventory.Drafts;
 import org.skep.rules.placement.HostPathSurvey;
 import org.skep.rules.placement.MountSearch;
 import org.skep.rules.placement.NodeFilter;
@@ -37,6 +32,11 @@ import org.skep.rules.volume.SourceGroup;
 import org.skep.rules.volume.SourceRecords;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.scheduler.index.NodeIndex;
+import org.skep.scheduler.index.RecentFailures;
+import org.skep.store.Transaction;
+import org.skep.store.View;
+import org.skep.store.inventory.Drafts;
 
 /**
  * Decides where a pending task must run, or why it must wait, because of its sources. An instance serves one scheduling

@@ -23,9 +23,6 @@ import org.skep.protocol.placement.InvalidConstraintException;
 import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
-import org.skep.scheduler.index.NodeIndex;
-import org.skep.store.Store;
-import org.skep.store.View;
 import org.skep.rules.placement.NodeFilter;
 import org.skep.rules.placement.PlacementNode;
 import org.skep.rules.placement.SourceCheck;
@@ -34,6 +31,9 @@ import org.skep.rules.volume.DrainRules;
 import org.skep.rules.volume.VolumeIndexes;
 import org.skep.rules.volume.VolumeLease;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.scheduler.index.NodeIndex;
+import org.skep.store.Store;
+import org.skep.store.View;
 
 /** Chooses the destinations for the volumes on drained nodes, and queues their moves. */
 public final class DrainMoves {

@@ -14,9 +14,6 @@ import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.scheduler.index.NodeIndex;
-import org.skep.scheduler.index.RecentFailures;
-import org.skep.store.View;
 import org.skep.rules.placement.MountSearch;
 import org.skep.rules.placement.NodeFilter;
 import org.skep.rules.placement.PlacementNode;
@@ -28,6 +25,9 @@ import org.skep.rules.volume.Source;
 import org.skep.rules.volume.SourceGroup;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.scheduler.index.NodeIndex;
+import org.skep.scheduler.index.RecentFailures;
+import org.skep.store.View;
 
 /** Ranks the nodes for a task that no record binds to a node. */
 final class NodePreferences {

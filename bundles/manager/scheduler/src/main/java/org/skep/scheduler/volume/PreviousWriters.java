@@ -10,10 +10,10 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.store.TableIndex;
-import org.skep.store.View;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.TableIndex;
+import org.skep.store.View;
 
 /**
  * Finds the tasks of removed services and slots that still write to the mounts of a pending task. Within a slot, the

@@ -5,12 +5,12 @@ import java.util.stream.Stream;
 import org.skep.protocol.HostPaths;
 import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
-import org.skep.store.Transaction;
-import org.skep.store.View;
 import org.skep.rules.volume.Source;
 import org.skep.rules.volume.SourceRecords;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.Transaction;
+import org.skep.store.View;
 
 /** The changes that one decision of the scheduler makes to the records of a task's sources. */
 public record RecordEdits(List<Volume> before, List<Volume> after) {

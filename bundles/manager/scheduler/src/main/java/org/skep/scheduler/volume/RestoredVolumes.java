@@ -10,9 +10,9 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.store.View;
 import org.skep.rules.volume.VolumeIndexes;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /** The volumes that a restore brings back for a task's service. */
 record RestoredVolumes(Task task, List<Volume> volumes, VolumeUse use) {

@@ -6,11 +6,11 @@ import java.util.stream.Stream;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
-import org.skep.store.View;
 import org.skep.rules.placement.NodeFilter;
 import org.skep.rules.placement.PlacementNode;
 import org.skep.rules.placement.TaskRequirements;
 import org.skep.rules.volume.Sources;
+import org.skep.store.View;
 
 /** The earlier tasks of a pending task's slot. */
 record SlotHistory(View view, Task task, Optional<Task> previous) {

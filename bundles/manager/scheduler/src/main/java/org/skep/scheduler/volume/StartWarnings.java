@@ -6,10 +6,10 @@ import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.store.View;
 import org.skep.rules.volume.MountKind;
 import org.skep.rules.volume.Source;
 import org.skep.rules.volume.Sources;
+import org.skep.store.View;
 
 /** The warnings of a task whose node lacks data that the task has used before. */
 final class StartWarnings {

@@ -19,12 +19,12 @@ import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.rules.Dependents;
-import org.skep.store.Store;
-import org.skep.store.Transaction;
-import org.skep.store.loop.Batches;
 import org.skep.rules.volume.SourceRecords;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.Store;
+import org.skep.store.Transaction;
+import org.skep.store.loop.Batches;
 
 /**
  * Updates the records of sources when tasks start or are rejected, and creates the volumes of templated mounts. This

@@ -12,8 +12,6 @@ import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.advice.RecoveryAdvice;
 import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.scheduler.index.NodeIndex;
-import org.skep.store.View;
 import org.skep.rules.placement.FilterRejections;
 import org.skep.rules.placement.PlacementNode;
 import org.skep.rules.placement.TaskRequirements;
@@ -21,6 +19,8 @@ import org.skep.rules.volume.DrainRules;
 import org.skep.rules.volume.NestedPaths;
 import org.skep.rules.volume.Source;
 import org.skep.rules.volume.SourceGroup;
+import org.skep.scheduler.index.NodeIndex;
+import org.skep.store.View;
 
 /** The messages of tasks that wait for their data, with the safest remedy first. */
 record WaitReasons(View view, NodeIndex index) {

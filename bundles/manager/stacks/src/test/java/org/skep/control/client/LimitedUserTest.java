@@ -22,8 +22,8 @@ import org.skep.protocol.access.UserChange;
 import org.skep.protocol.access.UserLimits;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackSpec;
-import org.skep.stacks.StacksFixture;
 import org.skep.rules.Revisions;
+import org.skep.stacks.StacksFixture;
 
 /** The user {@code operator} is limited to the stacks {@code shop} and {@code preview-*}. */
 class LimitedUserTest extends AuthorizationTestBase {

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ContainerLabels;
+import org.skep.backup.file.Backup;
 import org.skep.control.Control;
 import org.skep.control.LeaderStub;
 import org.skep.control.Stacks;
@@ -28,7 +29,6 @@ import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.stacks.StacksFixture;
-import org.skep.backup.file.Backup;
 
 /** Tests stack calls on the leader and on a follower. */
 class StacksClientTest {

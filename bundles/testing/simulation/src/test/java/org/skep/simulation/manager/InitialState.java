@@ -2,8 +2,9 @@ package org.skep.simulation.manager;
 
 import java.time.Instant;
 import java.util.function.Consumer;
-import org.skep.daemon.Endpoint;
+import org.skep.backup.file.Backup;
 import org.skep.control.server.volume.BackupTargets;
+import org.skep.daemon.Endpoint;
 import org.skep.node.join.RestoredClusterState;
 import org.skep.node.lifecycle.ForcedClusterState;
 import org.skep.node.state.AddressConfig;
@@ -19,7 +20,6 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.access.UserRole;
 import org.skep.store.Transaction;
 import org.skep.store.View;
-import org.skep.backup.file.Backup;
 
 /** The states with which a {@link SimulatedManager} can begin. */
 public final class InitialState {

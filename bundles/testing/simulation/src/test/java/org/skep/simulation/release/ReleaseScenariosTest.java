@@ -55,12 +55,12 @@ import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.volume.BackupSettingUser;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.releases.StackPromote;
+import org.skep.rules.Revisions;
+import org.skep.rules.SpecsInUse;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.simulation.host.SimulatedOverlay;
 import org.skep.stacks.StackMembers;
-import org.skep.rules.Revisions;
-import org.skep.rules.SpecsInUse;
 
 /** The combinations that the random sequences of {@link ReleaseModelTest} do not reach, or reach rarely. */
 class ReleaseScenariosTest {

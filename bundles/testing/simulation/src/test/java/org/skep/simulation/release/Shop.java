@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.skep.api.swarm.Controller;
+import org.skep.backup.file.Backup;
 import org.skep.backups.SimulatedSwarm;
 import org.skep.backups.repository.BackupContent;
 import org.skep.backups.restore.RestoredState;
@@ -57,7 +58,6 @@ import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.releases.CanaryOptions;
 import org.skep.rules.Revisions;
-import org.skep.backup.file.Backup;
 import org.skep.store.inventory.Inventory;
 import org.skep.testkit.FakeNodeQueries;
 
@@ -152,7 +152,6 @@ final class Shop implements AutoCloseable {
     void rollBackStack(String user, String stack) {
         RollbackStackRequest request = RollbackStackRequest.newBuilder()
                 .setStack(stack)
-                .setForce(true)
                 .setBy(by(user))
                 .build();
         as(user).list(leader -> leader.rollbackStack(request), StackChangeList::getChangesList);
@@ -186,7 +185,6 @@ final class Shop implements AutoCloseable {
 
     void rollBackWeb(String user) {
         as(user).call(leader -> leader.rollbackService(RollbackServiceRequest.newBuilder()
-                .setForce(true)
                 .setId(web().getId())
                 .setVersion(web().getMeta().getVersion())
                 .setBy(by(user))

@@ -13,15 +13,16 @@ import org.skep.api.command.Recorded;
 import org.skep.api.command.RunsProgram;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.command.support.task.TaskExecRunner;
+import org.skep.command.support.value.EnvConverter;
+import org.skep.command.support.value.EnvVar;
+import org.skep.command.support.value.UserConverter;
 import org.skep.compose.projects.ProjectServices;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Service;
 import org.skep.protocol.reach.ExecStart;
-import org.skep.shell.commands.task.TaskExec;
-import org.skep.shell.commands.task.TaskExecRunner;
-import org.skep.shell.commands.value.EnvVar;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -63,7 +64,7 @@ public final class ComposeExec implements ShellCommand {
             names = {"-e", "--env"},
             paramLabel = "KEY=VALUE",
             description = "Set environment variables",
-            converter = TaskExec.EnvConverter.class)
+            converter = EnvConverter.class)
     private List<EnvVar> env = new ArrayList<>();
 
     @Recorded
@@ -71,7 +72,7 @@ public final class ComposeExec implements ShellCommand {
             names = {"-u", "--user"},
             paramLabel = "USER",
             description = "User name or UID, optionally with :GROUP or :GID (default: the container's user)",
-            converter = TaskExec.UserConverter.class)
+            converter = UserConverter.class)
     private String user = "";
 
     @Recorded

@@ -15,6 +15,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.NodeImages;
+import org.skep.command.support.listing.TableText;
 import org.skep.compose.projects.ProjectImages;
 import org.skep.compose.projects.ProjectServices;
 import org.skep.control.Control;
@@ -23,7 +24,6 @@ import org.skep.control.access.Permission;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.value.ByteSize;
-import org.skep.shell.commands.listing.TableText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

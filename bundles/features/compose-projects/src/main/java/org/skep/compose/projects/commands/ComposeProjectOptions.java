@@ -8,13 +8,13 @@ import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.StandardInput;
 import org.skep.api.swarm.ServiceOption;
+import org.skep.command.support.stack.SessionProjectReader;
 import org.skep.compose.Dialect;
 import org.skep.compose.Problem;
 import org.skep.compose.Project;
 import org.skep.compose.ProjectRequest;
 import org.skep.compose.reader.ComposeReader;
 import org.skep.compose.reader.ComposeReader.Joined;
-import org.skep.shell.commands.stack.SessionProjectReader;
 import picocli.CommandLine.Option;
 
 /** The Docker Compose options that select a project. The shell also accepts them before the subcommand. */

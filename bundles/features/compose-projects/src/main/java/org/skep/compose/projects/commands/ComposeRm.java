@@ -12,13 +12,13 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.command.support.Confirmation;
 import org.skep.compose.projects.ComposeProjects;
 import org.skep.compose.projects.ProjectServices;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Service;
-import org.skep.shell.commands.Confirmation;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

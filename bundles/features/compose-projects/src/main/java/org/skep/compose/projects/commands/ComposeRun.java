@@ -17,6 +17,11 @@ import org.skep.api.command.RunsProgram;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.NodeImages;
+import org.skep.command.support.stack.ExternalResourceCheck;
+import org.skep.command.support.stack.ProjectProblems;
+import org.skep.command.support.value.EnvConverter;
+import org.skep.command.support.value.EnvVar;
+import org.skep.command.support.value.UserConverter;
 import org.skep.compose.Project;
 import org.skep.compose.projects.OneOffRunner;
 import org.skep.compose.projects.OneOffSpec;
@@ -25,10 +30,6 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.control.plugin.ServiceOptions;
-import org.skep.shell.commands.stack.ExternalResourceCheck;
-import org.skep.shell.commands.stack.ProjectProblems;
-import org.skep.shell.commands.task.TaskExec;
-import org.skep.shell.commands.value.EnvVar;
 import org.skep.shell.feature.Features;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -81,7 +82,7 @@ public final class ComposeRun implements ShellCommand {
             names = {"-e", "--env"},
             paramLabel = "KEY=VALUE",
             description = "Set environment variables",
-            converter = TaskExec.EnvConverter.class)
+            converter = EnvConverter.class)
     private List<EnvVar> env = new ArrayList<>();
 
     @Recorded
@@ -89,7 +90,7 @@ public final class ComposeRun implements ShellCommand {
             names = {"-u", "--user"},
             paramLabel = "USER",
             description = "User name or UID, optionally with :GROUP or :GID (default: the service's user)",
-            converter = TaskExec.UserConverter.class)
+            converter = UserConverter.class)
     private String user = "";
 
     @Recorded

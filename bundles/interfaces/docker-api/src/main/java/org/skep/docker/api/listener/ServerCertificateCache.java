@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLContext;
-import org.skep.daemon.ApiCertificates;
 import org.skep.api.node.NodeConfig;
+import org.skep.daemon.ApiCertificates;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

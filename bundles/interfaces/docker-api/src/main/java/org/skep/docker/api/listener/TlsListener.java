@@ -11,14 +11,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
+import org.skep.access.users.NodeUsers;
+import org.skep.access.users.RoleWatcher;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.http.Caller;
 import org.skep.http.HttpServer;
 import org.skep.http.SocketListener;
-import org.skep.access.users.NodeUsers;
-import org.skep.access.users.RoleWatcher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -9,14 +9,14 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.skep.access.users.NodeUsers;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
-import org.skep.daemon.ApiCertificates;
-import org.skep.daemon.Daemon;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.util.Threads;
+import org.skep.daemon.ApiCertificates;
+import org.skep.daemon.Daemon;
 import org.skep.http.HttpServer;
-import org.skep.access.users.NodeUsers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -6,12 +6,12 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import jdk.net.ExtendedSocketOptions;
+import org.skep.access.users.FileUsers;
 import org.skep.api.command.Role;
 import org.skep.http.Caller;
 import org.skep.http.HttpServer;
 import org.skep.http.SocketConnection;
 import org.skep.http.SocketListener;
-import org.skep.access.users.FileUsers;
 
 /**
  * Serves the Docker API on a Unix socket. File permissions control access. Every client acts as the admin user

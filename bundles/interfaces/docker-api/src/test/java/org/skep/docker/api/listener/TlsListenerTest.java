@@ -36,10 +36,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.access.users.FileUsers;
+import org.skep.access.users.NodeUsers;
 import org.skep.api.command.Role;
-import org.skep.daemon.ApiCertificates;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.access.UserRules;
+import org.skep.daemon.ApiCertificates;
 import org.skep.http.server.BlockingHttpServer;
 import org.skep.pki.UserCertificates;
 import org.skep.pki.usercert.LocalApiCertificates;
@@ -47,8 +49,6 @@ import org.skep.pki.x509.Pem;
 import org.skep.protocol.AccessFiles;
 import org.skep.protocol.access.NodeAccess;
 import org.skep.protocol.access.SwarmAccess;
-import org.skep.access.users.FileUsers;
-import org.skep.access.users.NodeUsers;
 
 /** Tests client authentication. No handler is registered, so an accepted request gets a 404. */
 @Timeout(60)

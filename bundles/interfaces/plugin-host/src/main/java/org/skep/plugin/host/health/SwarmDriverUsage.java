@@ -4,9 +4,9 @@ import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.skep.control.server.ManagerStore;
 import org.skep.daemon.DriverUsageSource;
 import org.skep.daemon.SwarmBundles.Drivers;
-import org.skep.control.server.ManagerStore;
 import org.skep.protocol.value.DriverUsage;
 import org.skep.store.Store;
 

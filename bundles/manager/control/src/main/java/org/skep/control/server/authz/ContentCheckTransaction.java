@@ -3,8 +3,8 @@ package org.skep.control.server.authz;
 import com.google.protobuf.Message;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
-import org.skep.store.Kind;
 import org.skep.rules.SpecsInUse;
+import org.skep.store.Kind;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 

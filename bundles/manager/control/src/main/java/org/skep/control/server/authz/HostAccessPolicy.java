@@ -28,9 +28,9 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.Constraint;
 import org.skep.rules.SpecsInUse;
+import org.skep.rules.volume.VolumeUse;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
-import org.skep.rules.volume.VolumeUse;
 
 /**
  * Determines whether a task, volume or network gives access to a host. Privileged mode, devices and host namespaces

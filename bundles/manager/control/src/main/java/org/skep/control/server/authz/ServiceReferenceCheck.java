@@ -10,9 +10,9 @@ import org.skep.protocol.Annotations;
 import org.skep.protocol.Mount;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
+import org.skep.rules.volume.VolumeUse;
 import org.skep.store.Table;
 import org.skep.store.View;
-import org.skep.rules.volume.VolumeUse;
 
 /**
  * Checks the volumes, images and dependencies that a limited user's service refers to. Networks, secrets and configs

@@ -17,12 +17,12 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.revision.Revision;
-import org.skep.store.Kind;
 import org.skep.rules.Revisions;
+import org.skep.rules.volume.VolumeUse;
+import org.skep.store.Kind;
 import org.skep.store.Table;
 import org.skep.store.TaskTable;
 import org.skep.store.View;
-import org.skep.rules.volume.VolumeUse;
 
 /**
  * The state as a user who is limited to stacks sees it: the nodes, the predefined networks, the objects of the user's

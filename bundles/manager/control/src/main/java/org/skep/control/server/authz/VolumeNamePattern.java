@@ -9,9 +9,9 @@ import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.Volume;
+import org.skep.rules.volume.VolumeUse;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
-import org.skep.rules.volume.VolumeUse;
 import org.skep.template.task.TaskTemplates;
 
 /**

@@ -17,8 +17,8 @@ import org.skep.protocol.RegistryLogins;
 import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.control.ControlGrpc;
-import org.skep.store.Kind;
 import org.skep.rules.RegistryAuthInjector;
+import org.skep.store.Kind;
 
 /** Serves the Control API calls that store and remove registry credentials. */
 @Component

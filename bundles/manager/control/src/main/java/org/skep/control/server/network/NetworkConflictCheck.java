@@ -11,8 +11,8 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
 import org.skep.rules.IngressNetworks;
-import org.skep.store.View;
 import org.skep.rules.VxlanIds;
+import org.skep.store.View;
 
 /** Validates a new network against the other networks and the nodes of the swarm. */
 final class NetworkConflictCheck {

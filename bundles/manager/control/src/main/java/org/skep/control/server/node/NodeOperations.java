@@ -32,11 +32,11 @@ import org.skep.protocol.NodeStatus;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.InterruptionPlan;
 import org.skep.protocol.control.NodeList;
+import org.skep.rules.placement.DrainPlan;
+import org.skep.rules.volume.DrainRules;
 import org.skep.store.Consensus;
 import org.skep.store.ManagerContent;
 import org.skep.store.View;
-import org.skep.rules.placement.DrainPlan;
-import org.skep.rules.volume.DrainRules;
 
 /** Serves the Control API calls for nodes. */
 @Component(

@@ -8,8 +8,8 @@ import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Mount;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.VolumeLocations;
-import org.skep.store.View;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /** Refuses canaries for a service that cannot run two revisions side by side. */
 final class CanaryValidator {

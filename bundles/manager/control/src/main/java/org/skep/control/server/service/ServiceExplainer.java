@@ -31,9 +31,9 @@ import org.skep.protocol.control.Explanation;
 import org.skep.protocol.placement.Constraint;
 import org.skep.protocol.value.ShellWords;
 import org.skep.protocol.volume.VolumeLocation;
+import org.skep.rules.volume.VolumeUse;
 import org.skep.store.Capacity;
 import org.skep.store.View;
-import org.skep.rules.volume.VolumeUse;
 
 /**
  * Produces the output of {@code service explain}: the status and placement rules of each slot, and the reasons for

@@ -8,8 +8,8 @@ import org.skep.protocol.TaskPorts;
 import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.rules.JobVersions;
 import org.skep.rules.SpecsInUse;
-import org.skep.store.View;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /**
  * Replaces a service's specification and keeps the previous specification for a rollback. The {@code resting} field of

@@ -24,9 +24,9 @@ import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
 import org.skep.rules.JobVersions;
-import org.skep.store.Kind;
 import org.skep.rules.Revisions;
 import org.skep.rules.SpecsInUse;
+import org.skep.store.Kind;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 

@@ -23,8 +23,8 @@ import org.skep.protocol.control.ListDataRowsRequest;
 import org.skep.protocol.volume.DataRow;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.rules.Dependents;
-import org.skep.store.View;
 import org.skep.rules.placement.DataTable;
+import org.skep.store.View;
 
 /** Serves the {@link DataTable} of the services that the caller may see, and adds the backup of each row. */
 @Component

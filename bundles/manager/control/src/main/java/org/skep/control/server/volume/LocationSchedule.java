@@ -8,8 +8,8 @@ import java.util.Map;
 import org.skep.api.util.Backoff;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.store.View;
 import org.skep.rules.volume.VolumeLease;
+import org.skep.store.View;
 
 /** Decides when periodic work visits each location of an idle volume. */
 public final class LocationSchedule {

@@ -11,10 +11,10 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.store.Transaction;
-import org.skep.store.View;
 import org.skep.rules.volume.NestedPaths;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.Transaction;
+import org.skep.store.View;
 
 /**
  * The records of a host path's parents and subdirectories on the nodes that the path leaves. A command changes only the

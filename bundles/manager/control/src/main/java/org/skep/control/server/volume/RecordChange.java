@@ -14,11 +14,11 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.Slots;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.store.View;
 import org.skep.rules.volume.NestedPaths;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeLease;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /**
  * Changes the record of a source for {@code --use-node} and {@code --start-empty}.

@@ -3,12 +3,12 @@ package org.skep.control.server.volume;
 import java.util.List;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
+import org.skep.rules.volume.VolumeLease;
 import org.skep.store.Change;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Reconciler;
 import org.skep.store.loop.Timers;
-import org.skep.rules.volume.VolumeLease;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

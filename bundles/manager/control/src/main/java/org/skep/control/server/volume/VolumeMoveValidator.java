@@ -13,10 +13,10 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.advice.RecoveryAdvice;
 import org.skep.protocol.placement.StockEngine;
-import org.skep.store.View;
 import org.skep.rules.placement.ReplacementCheck;
 import org.skep.rules.placement.VolumeReplacement;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /** Checks that a volume's data can change its node. */
 public record VolumeMoveValidator(View view) {

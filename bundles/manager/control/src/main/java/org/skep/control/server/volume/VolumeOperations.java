@@ -47,11 +47,11 @@ import org.skep.protocol.volume.VolumeQuery;
 import org.skep.protocol.volume.VolumeReport;
 import org.skep.rpc.ProposedId;
 import org.skep.rules.Dependents;
+import org.skep.rules.volume.VolumeLease;
+import org.skep.rules.volume.VolumeUse;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
 import org.skep.store.View;
-import org.skep.rules.volume.VolumeLease;
-import org.skep.rules.volume.VolumeUse;
 
 /** Serves the Control API calls for volumes. This node's drivers are used only to validate options. */
 @Component(service = {VolumeOperations.class, ControlMethods.class})

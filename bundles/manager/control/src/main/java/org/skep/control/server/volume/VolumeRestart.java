@@ -7,13 +7,13 @@ import org.skep.control.server.node.NodeOperations;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
-import org.skep.store.Store;
-import org.skep.store.View;
 import org.skep.rules.placement.Replacement;
 import org.skep.rules.placement.ReplacementCheck;
 import org.skep.rules.placement.Verdict;
 import org.skep.rules.placement.VolumeReplacement;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.Store;
+import org.skep.store.View;
 
 /** Applies the {@link ReplacementCheck} to the tasks that stop for an operation on a volume, and start again on a node. */
 public final class VolumeRestart {

@@ -11,6 +11,7 @@ import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.VolumeQuery;
 import org.skep.protocol.volume.VolumeReport;
+import org.skep.rules.volume.VolumeLease;
 import org.skep.store.Change;
 import org.skep.store.Kind;
 import org.skep.store.Store;
@@ -18,7 +19,6 @@ import org.skep.store.TableIndex;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
 import org.skep.store.loop.Reconciler;
-import org.skep.rules.volume.VolumeLease;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

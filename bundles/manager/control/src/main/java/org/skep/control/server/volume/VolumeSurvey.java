@@ -19,12 +19,12 @@ import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
+import org.skep.rules.placement.HostPathSurvey;
+import org.skep.rules.volume.VolumeIndexes;
 import org.skep.store.Kind;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
-import org.skep.rules.placement.HostPathSurvey;
-import org.skep.rules.volume.VolumeIndexes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

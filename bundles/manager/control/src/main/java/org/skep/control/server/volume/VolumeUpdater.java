@@ -19,11 +19,11 @@ import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeQuery;
-import org.skep.store.View;
 import org.skep.rules.volume.SourceGroup;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeLease;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
 
 /** Applies {@code volume update} to a volume or a host path. */
 record VolumeUpdater(ManagerStore store) {

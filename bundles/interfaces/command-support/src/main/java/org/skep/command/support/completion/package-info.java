@@ -1,0 +1,7 @@
+/** Candidates for tab completion. */
+@Version("0.1.0")
+@Export(attribute = "x-internal:=true")
+package org.skep.command.support.completion;
+
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

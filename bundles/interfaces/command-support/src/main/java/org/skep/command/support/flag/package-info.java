@@ -1,0 +1,7 @@
+/** Flags that several commands share. */
+@Version("0.1.0")
+@Export(attribute = "x-internal:=true")
+package org.skep.command.support.flag;
+
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

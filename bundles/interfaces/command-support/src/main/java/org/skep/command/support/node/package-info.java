@@ -1,0 +1,7 @@
+/** Changes of nodes. */
+@Version("0.1.0")
+@Export(attribute = "x-internal:=true")
+package org.skep.command.support.node;
+
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

@@ -1,0 +1,86 @@
+package org.skep.command.support.stack;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import org.skep.api.SkepException;
+import org.skep.api.command.Session;
+import org.skep.compose.ArchivedFiles;
+import org.skep.compose.Dialect;
+import org.skep.compose.ProjectRequest;
+import org.skep.compose.reader.ComposeReader;
+import org.skep.control.access.Permission;
+
+/**
+ * Reads Compose files with the working directory, environment and standard input of a session.
+ *
+ * @param files the file names, where {@code -} is standard input; empty for the default names
+ * @param forbiddenHint the hint for a user who may not read files on this host
+ */
+public record SessionProjectReader(
+        List<String> files, List<String> envFiles, List<String> profiles, Dialect dialect, String forbiddenHint) {
+
+    private static final String STDIN = "-";
+
+    /**
+     * Variables that the local {@code skep} clients add to the session. These variables are excluded from
+     * interpolation, because the user did not set the variables.
+     */
+    private static final Set<String> CLIENT_VARIABLES = Set.of("SKEP_PWD", "SKEP_TZ", "SKEP_SCREEN", "SKEP_ANSWERS");
+
+    /**
+     * @param name the project name, or empty to take it from the files
+     * @param directory the project directory, or {@code -} for standard input
+     * @param action the operation to run with the reader
+     */
+    public <T> T read(
+            Session session, String name, String directory, BiFunction<ComposeReader, ProjectRequest, T> action) {
+        return read(session, name, directory, ArchivedFiles::read, action);
+    }
+
+    public <T> T read(
+            Session session,
+            String name,
+            String directory,
+            ArchiveReader archiveReader,
+            BiFunction<ComposeReader, ProjectRequest, T> action) {
+        boolean fromStdin = directory.equals(STDIN) || files.contains(STDIN);
+        ProjectFiles source =
+                fromStdin ? ProjectFiles.ofStdin(session, archiveReader) : ProjectFiles.of(session, directory);
+        if (!fromStdin && !Permission.HOST_FILES.isGrantedTo(session.role())) {
+            throw SkepException.user(
+                    "FILE_FORBIDDEN", "reading files on this host requires the admin role", forbiddenHint);
+        }
+        Map<String, String> environment = new HashMap<>(session.environment());
+        environment.keySet().removeAll(CLIENT_VARIABLES);
+        ProjectRequest request = new ProjectRequest(
+                source.directory(),
+                Optional.empty(),
+                files(source),
+                Optional.of(name).filter(value -> !value.isEmpty()),
+                environment,
+                envFiles,
+                Set.copyOf(profiles),
+                Set.of(),
+                List.of());
+        return action.apply(new ComposeReader(source, dialect), request);
+    }
+
+    /**
+     * Returns the Compose files to read. The list contains {@code -} only if standard input holds a single Compose
+     * file. If standard input holds an archive, the files are looked up in the archive.
+     */
+    private List<String> files(ProjectFiles source) {
+        List<String> names = new ArrayList<>(files);
+        if (source.stdinComposeFile().isEmpty()) {
+            names.remove(STDIN);
+        } else if (!names.contains(STDIN)) {
+            names.add(0, STDIN);
+        }
+        return names;
+    }
+}

@@ -1,0 +1,7 @@
+/** Parsers for the values of flags. */
+@Version("0.1.0")
+@Export(attribute = "x-internal:=true")
+package org.skep.command.support.value;
+
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

@@ -1,7 +1,0 @@
-/** Candidates for tab completion. */
-@Version("0.1.0")
-@Export(attribute = "x-internal:=true")
-package org.skep.shell.commands.completion;
-
-import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -1,7 +1,0 @@
-package org.skep.shell.commands.field;
-
-/** The command that a service flag belongs to. */
-public enum ServiceOperation {
-    CREATE,
-    UPDATE
-}

@@ -1,7 +1,0 @@
-/** The fields of a service, with their flags and their text in listings. */
-@Version("0.1.0")
-@Export(attribute = "x-internal:=true")
-package org.skep.shell.commands.field;
-
-import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -1,7 +1,0 @@
-/** Flags that several commands share. */
-@Version("0.1.0")
-@Export(attribute = "x-internal:=true")
-package org.skep.shell.commands.flag;
-
-import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -1,7 +1,0 @@
-/** Commands that show the logs of tasks. */
-@Version("0.1.0")
-@Export(attribute = "x-internal:=true")
-package org.skep.shell.commands.log;
-
-import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -1,7 +1,0 @@
-/** The service commands. */
-@Version("0.1.0")
-@Export(attribute = "x-internal:=true")
-package org.skep.shell.commands.service;
-
-import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

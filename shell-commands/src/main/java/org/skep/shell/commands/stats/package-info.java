@@ -1,2 +1,0 @@
-/** Commands that show the resource usage of tasks. */
-package org.skep.shell.commands.stats;

@@ -1,7 +1,0 @@
-/** Parsers for the values of flags. */
-@Version("0.1.0")
-@Export(attribute = "x-internal:=true")
-package org.skep.shell.commands.value;
-
-import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;
