@@ -128,9 +128,7 @@ class DisabledPluginsIT {
                 CREATE
                         + "db --network back --constraint node.hostname==host2 --mount src=data,dst=/d busybox sh -c 'echo rows >/d/index.html; exec httpd -f -h /d'");
         swarm.skep(CREATE + "app --network back --constraint node.hostname==host1 busybox sleep 9999");
-        String address = swarm.skep("service inspect -f '{{(index .Endpoint.VirtualIPs 0).Addr}}' db")
-                .split("/", -1)[0];
-        eventually("the overlay network works", () -> manager.skep("task exec app.1 wget -qO- -T 2 " + address)
+        eventually("the overlay network works", () -> manager.skep("task exec app.1 timeout 5 wget -qO- http://db/")
                 .out()
                 .contains("rows"));
 
@@ -182,14 +180,13 @@ class DisabledPluginsIT {
         spare.skepd().awaitReady();
         spare.skep("swarm restore -f " + backup).expectSuccess();
         assertThat(names(spare, "Disabled")).containsAll(optional);
-        eventually(
-                "the restored manager has applied the setting",
-                () -> spare.skep("plugin ps scratch").out().matches("(?s).*host3 +Disabled.*"));
-        assertStopped(spare);
+        // A backup file does not contain the jars of installed plug-ins.
+        spare.skep("plugin rm scratch faulty").expectSuccess();
+        eventually("the restored manager has applied the setting", () -> countStopped(spare) == optional.size());
 
-        spare.skep("plugin enable scratch " + String.join(" ", optional)).expectSuccess();
+        spare.skep("plugin enable " + String.join(" ", optional)).expectSuccess();
+        assertThat(countStopped(spare)).isZero();
         assertThat(spare.skep("alert silences").expectSuccess()).contains("node-down/host9");
-        spare.skep("scratch tasks work").expectSuccess();
         spare.skep(CREATE_JOB).expectSuccess();
     }
 
@@ -200,11 +197,12 @@ class DisabledPluginsIT {
                 .toList();
     }
 
+    private static long countStopped(VirtualHost host) {
+        return host.skep("bundle ls --format '{{.State}}'").lines().stream().filter(state -> !state.equals("active")).count();
+    }
+
     private static void assertStopped(VirtualHost host) {
-        assertThat(SwarmFixture.table(host, "bundle ls", "Name", "State"))
-                .as("stopped bundles of %s", host)
-                .filteredOn(row -> !row.get(1).equals("active"))
-                .hasSize(optional.size() + 1);
+        assertThat(countStopped(host)).as("stopped bundles of %s", host).isEqualTo(optional.size() + 1);
         assertThat(host.state().resolve("docker.sock")).doesNotExist();
         assertThat(host.run("ss", "-Hltnp").lines())
                 .as("listening ports of %s", host)
