@@ -198,7 +198,9 @@ class DisabledPluginsIT {
     }
 
     private static long countStopped(VirtualHost host) {
-        return host.skep("bundle ls --format '{{.State}}'").lines().stream().filter(state -> !state.equals("active")).count();
+        return host.skep("bundle ls --format '{{.State}}'").lines().stream()
+                .filter(state -> !state.equals("active"))
+                .count();
     }
 
     private static void assertStopped(VirtualHost host) {
