@@ -32,6 +32,7 @@
     <module>bundles/manager/control-api</module>
     <module>bundles/manager/control</module>
     <module>bundles/manager/stacks</module>
+    <module>bundles/manager/file-backups</module>
     <module>bundles/manager/orchestrator</module>
     <module>bundles/manager/allocator</module>
     <module>bundles/manager/scheduler</module>
@@ -46,6 +47,7 @@
     <module>bundles/interfaces/compose</module>
     <module>bundles/interfaces/docker-json</module>
     <module>bundles/interfaces/docker-api</module>
+    <module>bundles/interfaces/overview</module>
     <module>bundles/interfaces/dashboard</module>
     <module>bundles/interfaces/metrics</module>
     <module>bundles/interfaces/plugin-host</module>
@@ -315,6 +317,16 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.overview</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.file.backups</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -195,6 +195,7 @@
       <useTransitiveFiltering>false</useTransitiveFiltering>
       <includes>
         <include>org.skep:org.skep.shell.commands</include>
+        <include>org.skep:org.skep.overview</include>
         <include>org.skep:org.skep.command.support</include>
         <include>org.skep:org.skep.access</include>
         <include>org.skep:org.skep.jobs</include>
@@ -205,6 +206,7 @@
         <include>org.skep:org.skep.alerts</include>
         <include>org.skep:org.skep.ingress</include>
         <include>org.skep:org.skep.backups</include>
+        <include>org.skep:org.skep.file.backups</include>
         <include>org.skep:org.skep.builds</include>
         <include>org.skep:org.skep.compose.projects</include>
         <include>org.skep:org.skep.provisioning</include>

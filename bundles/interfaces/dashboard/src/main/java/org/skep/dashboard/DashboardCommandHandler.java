@@ -1,5 +1,7 @@
 package org.skep.dashboard;
 
+import org.skep.overview.PluginPanels;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

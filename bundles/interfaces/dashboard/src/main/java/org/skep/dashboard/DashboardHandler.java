@@ -1,5 +1,7 @@
 package org.skep.dashboard;
 
+import org.skep.overview.PluginPanels;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +30,7 @@ import org.skep.api.monitor.History;
 import org.skep.control.Control;
 import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
-import org.skep.dashboard.snapshot.ClusterSnapshot;
+import org.skep.overview.snapshot.ClusterSnapshot;
 import org.skep.http.Exchange;
 import org.skep.protocol.Names;
 import org.skep.shell.budget.MemoryBudget;

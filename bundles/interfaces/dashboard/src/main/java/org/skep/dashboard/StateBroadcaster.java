@@ -13,7 +13,7 @@ import org.skep.api.command.StackScope;
 import org.skep.control.Control;
 import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Principal;
-import org.skep.dashboard.snapshot.ClusterSnapshot;
+import org.skep.overview.snapshot.ClusterSnapshot;
 
 /**
  * Distributes cluster snapshots to all open dashboards. They share one poller, which runs only while there are

@@ -12,9 +12,9 @@ import org.skep.control.Control;
 import org.skep.control.Events.Event;
 import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Principal;
-import org.skep.dashboard.snapshot.ClusterSnapshot;
-import org.skep.dashboard.snapshot.EventView;
-import org.skep.dashboard.snapshot.SnapshotBuilder;
+import org.skep.overview.snapshot.ClusterSnapshot;
+import org.skep.overview.snapshot.EventView;
+import org.skep.overview.snapshot.SnapshotBuilder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

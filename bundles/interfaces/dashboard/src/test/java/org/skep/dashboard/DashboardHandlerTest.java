@@ -1,5 +1,7 @@
 package org.skep.dashboard;
 
+import org.skep.overview.PluginPanels;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
