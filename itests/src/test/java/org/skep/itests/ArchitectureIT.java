@@ -52,7 +52,9 @@ class ArchitectureIT {
                     "org.skep.command.support",
                     Set.of("protocol", "api", "compose", "control", "docker.json", "shell", "template", "backup.file")),
             Map.entry("org.skep.file.backups", Set.of("protocol", "api", "store", "control", "backup.file")),
-            Map.entry("org.skep.overview", Set.of("protocol", "api", "control", "docker.json", "shell", "template", "daemon")),
+            Map.entry(
+                    "org.skep.overview",
+                    Set.of("protocol", "api", "control", "docker.json", "shell", "template", "daemon")),
             Map.entry("org.skep.raft", Set.of("protocol", "store", "api", "daemon")),
             Map.entry("org.skep.grpc", Set.of()),
             Map.entry("org.skep.rpc", Set.of("protocol", "api", "store", "daemon")),
@@ -223,7 +225,8 @@ class ArchitectureIT {
                             "shell",
                             "template",
                             "daemon",
-                            "access", "overview")),
+                            "access",
+                            "overview")),
             Map.entry("org.skep.metrics", Set.of("protocol", "api", "control", "http", "shell")),
             Map.entry(
                     "org.skep.shell.commands",

@@ -27,6 +27,6 @@ export function eventList({ events }, _, query) {
             relativeTime(event.time),
             h('span', { class: 'muted' }, capitalize(event.type)),
             h('span', null, subject(event), ' ', describeChanges(event) || ACTION_LABELS[event.action] || event.action))))
-      : emptyList(events.length ? 'No events match the filter.' : 'No events since this manager started.'),
+      : emptyList(events.length ? 'No events match the filter.' : 'No events since this manager started, or the plug-in "events" is disabled.'),
   ];
 }

@@ -68,6 +68,14 @@ class DisabledPluginsIT {
         assertFails("plugin disable nfs", "used by volume shared");
         assertFails("plugin disable alerts", "used by notifier hook");
         assertFails("plugin disable volumes", "used by plugin backups");
+        swarm.skep("plugin install --name scratch " + SCRATCH_JAR);
+        swarm.skep("bundle stop " + SCRATCH);
+        assertFails("plugin disable scratch", "its users are unknown");
+        swarm.skep("bundle start " + SCRATCH);
+        assertThat(swarm.skep("plugin inspect -f {{.UsedBy}} jobs")).contains("service nightly");
+        swarm.skep("plugin disable dashboard");
+        swarm.skep("overview");
+        swarm.skep("plugin enable dashboard");
         assertFails("plugin disable overlay", "part of the core");
         assertFails("plugin disable shell", "the shell and the core are not plugins");
         assertThat(SwarmFixture.table(manager, "plugin ls --all", "Name", "State", "UsedBy"))
@@ -84,10 +92,18 @@ class DisabledPluginsIT {
     @Test
     @Order(2)
     void disabledPluginsHaveNoThreadsOrPortsAndNameTheCommandThatEnablesThem() throws IOException {
-        swarm.skep("plugin install --name scratch " + SCRATCH_JAR);
         assertThat(manager.state().resolve("docker.sock")).exists();
         swarm.skep("ui");
         assertThat(threads(manager)).containsAll(PLUGIN_THREADS);
+
+        swarm.skep(CREATE + "talker busybox sleep 9999");
+        swarm.skep("plugin disable logs events");
+        String docker = "docker -H unix://" + manager.state().resolve("docker.sock");
+        for (String command : List.of(" service logs talker", " events --until 0s")) {
+            assertThat(manager.run("sh", "-c", docker + command).expect(1).err())
+                    .contains("plugin enable");
+        }
+        swarm.skep("service rm talker");
 
         swarm.skep("plugin disable scratch " + String.join(" ", optional));
 
@@ -100,6 +116,8 @@ class DisabledPluginsIT {
                 Map.entry("alert ls", "alerts"),
                 Map.entry("scratch tasks work", "scratch"),
                 Map.entry("image ls", "images"),
+                Map.entry(CREATE + "web skep.internal/app:1", "images"),
+                Map.entry("plugin set ingress", "ingress"),
                 Map.entry("events --until 0s", "events"),
                 Map.entry("bundle start org.skep.git", "git"),
                 Map.entry("plugin set ingress http-port=81", "ingress"),
@@ -117,6 +135,17 @@ class DisabledPluginsIT {
     @Test
     @Order(3)
     void coreWorksWithoutOptionalPlugins() throws IOException {
+        Path backups = Files.createDirectory(lateJoiner.home().resolve("backups"));
+        Path passphrase = Files.writeString(lateJoiner.home().resolve("key"), "correct horse battery");
+        lateJoiner
+                .skepd()
+                .options(
+                        "--runtime",
+                        "docker",
+                        "--backup-dir",
+                        backups.toString(),
+                        "--backup-passphrase-file",
+                        passphrase.toString());
         lateJoiner.skepd().start();
         swarm.joinWorker(lateJoiner);
         eventually("the new node has applied the setting", () -> swarm.skep("plugin ps scratch")
@@ -158,6 +187,8 @@ class DisabledPluginsIT {
         assertFails("node drain --wait --timeout 60s host2", "plugin enable volumes");
         swarm.skep("node update --availability active host2");
         swarm.skep("service rm db store");
+        eventually(
+                "the new manager writes its backup file", () -> backups.toFile().list().length > 0);
     }
 
     /** An upgrade also empties the framework's cache. */

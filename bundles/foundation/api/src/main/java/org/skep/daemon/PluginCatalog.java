@@ -11,15 +11,12 @@ public interface PluginCatalog {
      *
      * @param drivers empty while the bundle is stopped
      */
-    record BuiltIn(
-            String name,
-            String bundle,
-            String description,
-            boolean required,
-            boolean running,
-            SwarmBundles.Drivers drivers) {}
+    record BuiltIn(String name, String bundle, String description, boolean required, SwarmBundles.Drivers drivers) {}
 
     List<BuiltIn> builtIn();
+
+    /** Returns whether the bundle is started, and none of its components has failed. */
+    boolean isRunning(String bundle);
 
     /** Returns the symbolic names of the bundles that need a package or a service that only this bundle provides. */
     Set<String> dependents(String bundle);

@@ -5,16 +5,21 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.skep.api.runtime.SwarmImageName;
 import org.skep.api.swarm.ServiceOption;
 import org.skep.daemon.DisabledBundles;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Driver;
+import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.plugin.DisabledPlugin;
 import org.skep.store.View;
 
@@ -23,6 +28,24 @@ public record DisabledPlugins(View view) {
 
     /** The plug-in that performs the backups, restores and moves that the core stores in a volume. */
     public static final String VOLUMES = "org.skep.volumes";
+
+    /** The plug-in that serves the images that the swarm stores. */
+    private static final String IMAGES = "org.skep.images";
+
+    /** Returns whether the node stops disabled plug-ins. */
+    public static boolean appliesTo(Node node) {
+        return node.getDescription().getFeatureLevel() >= FeatureLevel.DISABLED_PLUGINS;
+    }
+
+    /** Returns the names of the nodes that are up and run a version of Skep that cannot disable plug-ins. */
+    public List<String> olderNodes() {
+        return view.nodes().all().stream()
+                .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN && node.hasDescription())
+                .filter(node -> !StockEngine.runsOn(node) && !appliesTo(node))
+                .map(Names::of)
+                .sorted()
+                .toList();
+    }
 
     public List<DisabledPlugin> all() {
         return view.cluster().map(Cluster::getDisabledPluginsList).orElse(List.of());
@@ -74,7 +97,12 @@ public record DisabledPlugins(View view) {
 
     private static boolean uses(Message object, DisabledPlugin plugin) {
         if (object instanceof Service service) {
-            return SpecsInUse.required(service).anyMatch(spec -> hasOption(spec, plugin) || hasMount(spec, plugin));
+            return SpecsInUse.required(service)
+                    .anyMatch(spec -> hasOption(spec, plugin)
+                            || hasMount(spec, plugin)
+                            || plugin.getBundle().equals(IMAGES)
+                                    && SwarmImageName.hasHost(
+                                            spec.getTask().getContainer().getImage()));
         }
         if (object instanceof Volume volume) {
             return isVolumeDriver(VolumeLocations.driver(volume), plugin)

@@ -1,7 +1,5 @@
 package org.skep.dashboard;
 
-import org.skep.overview.PluginPanels;
-
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +13,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.util.RequestMemory;
 import org.skep.http.Exchange;
+import org.skep.overview.PluginPanels;
 import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.visit.Lines;
 import org.skep.shell.visit.Visitor;

@@ -1,7 +1,5 @@
 package org.skep.dashboard;
 
-import org.skep.overview.PluginPanels;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -30,8 +28,9 @@ import org.skep.api.monitor.History;
 import org.skep.control.Control;
 import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
-import org.skep.overview.snapshot.ClusterSnapshot;
 import org.skep.http.Exchange;
+import org.skep.overview.PluginPanels;
+import org.skep.overview.snapshot.ClusterSnapshot;
 import org.skep.protocol.Names;
 import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.visit.Lines;

@@ -1,7 +1,5 @@
 package org.skep.dashboard;
 
-import org.skep.overview.PluginPanels;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -49,6 +47,7 @@ import org.skep.api.monitor.Panel;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.plugin.PluginServices;
 import org.skep.http.server.BlockingHttpServer;
+import org.skep.overview.PluginPanels;
 import org.skep.protocol.control.Content;
 import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.visit.Lines;

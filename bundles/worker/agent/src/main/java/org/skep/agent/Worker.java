@@ -78,6 +78,7 @@ final class Worker implements ManagerSession.Events {
 
     private final StatusReporter reporter;
     private final PluginReconciler plugins;
+    private final NodeDescriber describer;
     private final NodeResourceCache resources;
     private final VersionReconciler upgrades;
     private final SwarmAccessCopy userAccessCopy;
@@ -138,6 +139,7 @@ final class Worker implements ManagerSession.Events {
         this.attachments = new TaskAttachments(drivers, networks, () -> awaitingDrivers);
 
         this.plugins = plugins;
+        this.describer = describer;
         this.resources = resources;
         this.upgrades = upgrades;
         this.userAccessCopy = new SwarmAccessCopy(stateDir);
@@ -351,8 +353,10 @@ final class Worker implements ManagerSession.Events {
             userAccessCopy.update(message.getAccess());
         }
         if (message.hasPlugins()) {
-            currentSession.ifPresent(
-                    manager -> plugins.setDesired(message.getPlugins(), manager, this::updateDescription));
+            currentSession.ifPresent(manager -> plugins.setDesired(message.getPlugins(), manager, () -> {
+                describer.setPluginSwitches(plugins.switches());
+                updateDescription();
+            }));
         }
         if (message.hasNextVersion()) {
             currentSession.ifPresent(

@@ -8,6 +8,8 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
@@ -19,6 +21,7 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.daemon.SwarmBundles;
 import org.skep.protocol.Times;
+import org.skep.protocol.plugin.PluginState;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.shell.commands.completion.PluginNames;
 import picocli.CommandLine.Command;
@@ -53,7 +56,33 @@ public final class PluginInspect implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        return format.print(references, reference -> tree(control.plugins().get(reference)));
+        return format.print(references, this::inspect);
+    }
+
+    private Map<String, Object> inspect(String reference) {
+        try {
+            return tree(control.plugins().get(reference));
+        } catch (SkepException e) {
+            if (!e.code().equals(ErrorCodes.NOT_FOUND)) {
+                throw e;
+            }
+            return control.plugins().states().stream()
+                    .filter(plugin -> plugin.getName().equals(reference))
+                    .findFirst()
+                    .map(PluginInspect::tree)
+                    .orElseThrow(() -> e);
+        }
+    }
+
+    private static Map<String, Object> tree(PluginState builtIn) {
+        Map<String, Object> tree = new LinkedHashMap<>();
+        tree.put("Name", builtIn.getName());
+        tree.put("Version", builtIn.getVersion());
+        tree.put("Description", builtIn.getDescription());
+        tree.put("Bundle", builtIn.getBundle());
+        tree.put("State", TableText.capitalize(builtIn.getState().name()));
+        tree.put("UsedBy", builtIn.getUsersList());
+        return tree;
     }
 
     private Map<String, Object> tree(SwarmPlugin plugin) {

@@ -56,6 +56,7 @@ record PluginNodeStatus(Node node, State state, String problem) {
     static String formatRunningCount(List<PluginNodeStatus> statuses) {
         return statuses.stream()
                         .filter(status -> status.state() == State.RUNNING)
-                        .count() + "/" + statuses.size();
+                        .count() + "/" + statuses.size()
+                + (statuses.stream().anyMatch(status -> status.state() == State.DISABLED) ? " (disabled)" : "");
     }
 }

@@ -90,10 +90,7 @@ record PluginProgress(Control control, Session session, SwarmPlugin started, Opt
                     "PLUGIN_INCOMPLETE", "another command has replaced the update to " + target(), seeStatus());
         }
         String summary = plugin.getName() + " " + plugin.getVersion() + " runs on "
-                + PluginNodeStatus.formatRunningCount(last.statuses()).replace("/", " of ") + " nodes";
-        if (last.statuses().stream().anyMatch(status -> status.state() == State.DISABLED)) {
-            summary += ", because it is disabled";
-        }
+                + PluginNodeStatus.formatRunningCount(last.statuses()).replaceFirst("/(\\d+)", " of $1 nodes");
         String problems = problems(last);
         if (plugin.getUpdate().getState() == PluginUpdateStatus.State.ROLLED_BACK
                 && started.getUpdate().getState() != PluginUpdateStatus.State.ROLLED_BACK) {

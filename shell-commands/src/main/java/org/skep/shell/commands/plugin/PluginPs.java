@@ -81,6 +81,9 @@ public final class PluginPs implements ShellCommand {
             installed
                     .flatMap(plugin -> describe(plugin.getUpdate()))
                     .ifPresent(line -> parts.add(Outcome.text("", line)));
+            if (!status.getDisabledName().isEmpty()) {
+                parts.add(Outcome.text("", "The plugin is disabled."));
+            }
             if (status.getResources() > 0) {
                 parts.add(Outcome.text(
                         "",

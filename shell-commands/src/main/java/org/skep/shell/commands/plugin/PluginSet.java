@@ -24,6 +24,8 @@ import org.skep.api.swarm.Settings;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.daemon.DisabledBundles;
+import org.skep.protocol.extension.ExtensionStatus;
 import org.skep.protocol.extension.SetPluginSettingsRequest;
 import org.skep.protocol.extension.SettingStatus;
 import org.skep.shell.commands.completion.PluginNames;
@@ -108,7 +110,11 @@ public final class PluginSet implements ShellCommand, ContextualValues {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         if (assignments.isEmpty() && resets.isEmpty()) {
-            return Outcome.table(COLUMNS, control.plugins().status(reference).getSettingsList(), options);
+            ExtensionStatus status = control.plugins().status(reference);
+            if (!status.getDisabledName().isEmpty()) {
+                throw DisabledBundles.error("cannot list the settings", status.getDisabledName());
+            }
+            return Outcome.table(COLUMNS, status.getSettingsList(), options);
         }
         SetPluginSettingsRequest.Builder request =
                 SetPluginSettingsRequest.newBuilder().setPlugin(reference).addAllResets(resets);

@@ -10,14 +10,15 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.TimeoutOption;
 import org.skep.command.support.progress.WaitLoop;
 import org.skep.control.Control;
+import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.PluginVersions;
-import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.plugin.EnablePluginsRequest;
 import org.skep.protocol.plugin.HostPlugin;
 import org.skep.protocol.plugin.PluginState;
+import org.skep.protocol.plugin.PluginStateList;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.shell.commands.completion.AllPluginNames;
 import picocli.CommandLine.Mixin;
@@ -56,10 +57,9 @@ public final class PluginSwitchOptions {
                 .addAllReferences(references)
                 .setEnabled(enabled)
                 .build();
-        List<PluginState> plugins =
-                control.leader().call(leader -> leader.enablePlugins(request)).getPluginsList();
+        PluginStateList change = control.leader().call(leader -> leader.enablePlugins(request));
         if (!detach.isSet()) {
-            List<Delay> delays = WaitLoop.every(POLL_INTERVAL, () -> delays(control, plugins, enabled))
+            List<Delay> delays = WaitLoop.every(POLL_INTERVAL, () -> delays(control, change))
                     .timeout(timeout.value().orElse(DEFAULT_TIMEOUT))
                     .detachedMessage("The nodes continue to apply the change.")
                     .until(now -> now.stream().noneMatch(delay -> delay.error().isEmpty()));
@@ -71,30 +71,31 @@ public final class PluginSwitchOptions {
                         "the nodes keep retrying: see \"node logs NODE\"");
             }
         }
-        return Outcome.text(plugins.stream().map(PluginState::getName).toArray(String[]::new));
+        return Outcome.text(
+                change.getPluginsList().stream().map(PluginState::getName).toArray(String[]::new));
     }
 
-    /** Skips the nodes that are down, which apply the change when they reconnect. */
-    private static List<Delay> delays(Control control, List<PluginState> plugins, boolean enabled) {
+    /** Skips the nodes that are down or too old, which apply the change when they reconnect. */
+    private static List<Delay> delays(Control control, PluginStateList change) {
         List<SwarmPlugin> installed = control.plugins().list();
         return control.nodes().list().stream()
-                .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN && node.hasDescription())
-                .filter(node -> !StockEngine.runsOn(node))
-                .flatMap(node -> plugins.stream().flatMap(plugin -> findError(plugin, installed, node, enabled).stream()
-                        .map(error -> new Delay(plugin.getName(), Names.of(node), error))))
+                .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN
+                        && node.getDescription().getFeatureLevel() >= FeatureLevel.DISABLED_PLUGINS)
+                .flatMap(node -> change.getPluginsList().stream()
+                        .flatMap(plugin -> (node.getDescription().getPluginSwitches() < change.getSwitches()
+                                        ? Optional.of("")
+                                        : findError(plugin, installed, node))
+                                .stream().map(error -> new Delay(plugin.getName(), Names.of(node), error))))
                 .toList();
     }
 
-    private static Optional<String> findError(
-            PluginState plugin, List<SwarmPlugin> installed, Node node, boolean enabled) {
-        Optional<String> disabled =
-                PluginVersions.disabledReport(plugin.getBundle(), node).map(HostPlugin::getProblem);
-        if (!enabled) {
-            return disabled.isEmpty() ? Optional.of("") : disabled.filter(error -> !error.isEmpty());
-        }
-        return disabled.or(() -> installed.stream()
-                .filter(each -> each.getId().equals(plugin.getId()))
-                .findFirst()
-                .flatMap(each -> PluginVersions.problem(each, node)));
+    private static Optional<String> findError(PluginState plugin, List<SwarmPlugin> installed, Node node) {
+        return PluginVersions.disabledReport(plugin.getBundle(), node)
+                .map(HostPlugin::getProblem)
+                .or(() -> installed.stream()
+                        .filter(each -> each.getId().equals(plugin.getId()))
+                        .findFirst()
+                        .flatMap(each -> PluginVersions.problem(each, node)))
+                .filter(error -> !error.isEmpty());
     }
 }

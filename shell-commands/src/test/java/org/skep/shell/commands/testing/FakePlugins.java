@@ -17,6 +17,7 @@ import org.skep.protocol.extension.SetPluginSettingsRequest;
 import org.skep.protocol.file.FileReference;
 import org.skep.protocol.plugin.HostPlugin;
 import org.skep.protocol.plugin.PluginList;
+import org.skep.protocol.plugin.PluginStateList;
 import org.skep.protocol.plugin.SwarmPlugin;
 
 /** Fake plug-ins that install on all nodes immediately. A jar is text such as {@code NAME VERSION}. */
@@ -42,6 +43,7 @@ public final class FakePlugins implements SwarmBundles {
 
     FakePlugins(FakeLeader leader, List<Node> nodes) {
         this.nodes = nodes;
+        leader.on(ControlGrpc.getListPluginStatesMethod(), request -> PluginStateList.getDefaultInstance());
         leader.onChange(ControlGrpc.getRemovePluginMethod(), request -> all.remove(get(request.getReference())));
         leader.onChange(ControlGrpc.getSetPluginSettingsMethod(), settingsRequests::add);
         leader.onChange(ControlGrpc.getPurgePluginMethod(), request -> statuses.remove(request.getPlugin()));

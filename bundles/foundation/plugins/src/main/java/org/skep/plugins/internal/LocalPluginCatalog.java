@@ -46,8 +46,16 @@ public final class LocalPluginCatalog implements PluginCatalog {
                         bundle.getSymbolicName(),
                         bundle.getHeaders("").get(Constants.BUNDLE_DESCRIPTION),
                         header.endsWith(REQUIRED),
-                        BundleStates.isRunning(bundle),
                         diagnostics.drivers(bundle).declared()));
+    }
+
+    @Override
+    public boolean isRunning(String bundle) {
+        return installer
+                .find(bundle)
+                .filter(found -> diagnostics.faults(found).isEmpty()
+                        && diagnostics.findDisabled(bundle).isEmpty())
+                .isPresent();
     }
 
     @Override

@@ -28,6 +28,7 @@ import org.skep.protocol.extension.PluginResources;
 import org.skep.protocol.extension.PluginTransaction;
 import org.skep.protocol.extension.SetPluginSettingsRequest;
 import org.skep.protocol.extension.StateIndex;
+import org.skep.protocol.plugin.DisabledPlugin;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.rules.DisabledPlugins;
 import org.skep.store.Store;
@@ -120,6 +121,10 @@ public final class ExtensionOperations implements ControlMethods {
         ResourceQuota used = ResourceQuota.of(view, owner);
         return ExtensionStatus.newBuilder()
                 .setOwner(owner)
+                .setDisabledName(new DisabledPlugins(view)
+                        .find(owner)
+                        .map(DisabledPlugin::getName)
+                        .orElse(""))
                 .addAllControllers(registry.controllers(owner))
                 .addAllSettings(new PluginSettings(owner, registry).list(view))
                 .setResources(used.resources())

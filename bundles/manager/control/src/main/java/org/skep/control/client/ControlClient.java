@@ -198,7 +198,8 @@ public final class ControlClient implements Control {
     public Events events() {
         Optional<Principal> caller = user();
         StackScope scope = scope();
-        return (since, until, includeTasks, sink) -> local().events().follow(since, until, includeTasks, event -> {
+        Events events = local().events();
+        return (since, until, includeTasks, sink) -> events.follow(since, until, includeTasks, event -> {
             if (local.isVisible(event, scope)) {
                 sink.accept(
                         caller.map(user -> ExecEvents.visibleTo(user, event)).orElse(event));

@@ -21,29 +21,39 @@ import org.skep.store.loop.Loop;
 public final class PluginReconciler {
 
     private final Loop loop;
-    private final RetryingReconciler<PluginList, List<HostPlugin>> reconciler;
+    private final RetryingReconciler<PluginList, Status> reconciler;
+
+    private record Status(List<HostPlugin> plugins, long switches) {}
 
     /** A running attempt reads this set, so that a blocked start does not delay its replacement. */
     private volatile Set<String> desiredDigests = Set.of();
 
     public PluginReconciler(Loop loop, ExecutorService blockingExecutor) {
         this.loop = loop;
-        reconciler = new RetryingReconciler<>(loop, blockingExecutor, List.of(), statuses -> statuses.stream()
-                .allMatch(plugin -> plugin.getProblem().isEmpty()));
+        reconciler = new RetryingReconciler<>(
+                loop, blockingExecutor, new Status(List.of(), 0), status -> status.plugins().stream()
+                        .allMatch(plugin -> plugin.getProblem().isEmpty()));
     }
 
     /** The status of each plug-in, as reported to managers. May be called from any thread. */
     public List<HostPlugin> state() {
-        return reconciler.status();
+        return reconciler.status().plugins();
+    }
+
+    /** The last change of the disabled plug-ins that {@link #state} includes. */
+    public long switches() {
+        return reconciler.status().switches();
     }
 
     public void setBundles(Optional<SwarmBundles> bundles) {
-        reconciler.setStep(bundles.map(present -> (desired, session) -> new PluginSync(
-                        present,
-                        session,
-                        digest -> desiredDigests.contains(digest),
-                        names -> loop.execute(() -> onRestart(desired.getPluginsList(), names)))
-                .run(desired)));
+        reconciler.setStep(bundles.map(present -> (desired, session) -> new Status(
+                new PluginSync(
+                                present,
+                                session,
+                                digest -> desiredDigests.contains(digest),
+                                names -> loop.execute(() -> onRestart(desired.getPluginsList(), names)))
+                        .run(desired),
+                desired.getSwitches())));
     }
 
     /** @param onStateChange called when {@link #state} changes */
@@ -65,11 +75,13 @@ public final class PluginReconciler {
     }
 
     private void reportAsPending(Predicate<HostPlugin> isPending) {
-        reconciler.setInterimStatus(state().stream()
-                .map(status -> isPending.test(status)
-                        ? status.toBuilder().clearDigest().build()
-                        : status)
-                .toList());
+        reconciler.setInterimStatus(new Status(
+                state().stream()
+                        .map(status -> isPending.test(status)
+                                ? status.toBuilder().clearDigest().build()
+                                : status)
+                        .toList(),
+                switches()));
     }
 
     public void onSessionLost() {

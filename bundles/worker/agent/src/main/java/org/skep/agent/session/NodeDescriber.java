@@ -56,6 +56,7 @@ public final class NodeDescriber {
     private final Supplier<List<JoinedContainer>> containers;
     private final BooleanSupplier hasTmpfs;
     private final Supplier<List<HostPlugin>> pluginStatuses;
+    private volatile long pluginSwitches;
     private final Supplier<HostVersion> upgradeStatus;
     private final InstantSource clock;
     private final DiskUsage disk;
@@ -131,6 +132,10 @@ public final class NodeDescriber {
         roleChangeError.compareAndSet(value, null);
     }
 
+    public void setPluginSwitches(long switches) {
+        pluginSwitches = switches;
+    }
+
     public void setVolumeProblems(Map<String, String> problems) {
         volumeProblems = problems;
     }
@@ -178,6 +183,7 @@ public final class NodeDescriber {
                 .setNetworking(networking.describe(drivers.hostNetworkingProviders(), containers.get()))
                 .setGivesFiles(hasTmpfs.getAsBoolean())
                 .setHeedsHost(true)
+                .setPluginSwitches(pluginSwitches)
                 .addAllPlugins(pluginStatuses.get())
                 .setSkepVersion(config.version())
                 .setFeatureLevel(FeatureLevel.KNOWN)

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
 import org.skep.control.Control;
+import org.skep.control.Events;
 import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.Permission;
 import org.skep.docker.api.http.ApiCall;
@@ -42,20 +43,25 @@ public record EventEndpoints(
         try (EngineResponse engineEvents = filter.includesEngineEvents()
                 ? engine.openStream("/events?" + call.exchange().rawQuery(), isManager)
                 : EngineResponse.EMPTY) {
+            // Look up the swarm's events while an error can still change the status.
+            Optional<Events> swarmEvents =
+                    isManager && (filter.includesSwarmEvents() || engineEvents == EngineResponse.EMPTY)
+                            ? Optional.of(control.events())
+                            : Optional.empty();
             // The server ends the stream when this method returns. After an error the server aborts the connection
             // instead, so that the client does not take the events for complete.
             OutputStream stream = call.stream("application/json");
             disconnectWatcher.runUntilDisconnect(call.exchange(), () -> {
                 CompletableFuture<Void> engineCopy =
                         disconnectWatcher.runAsync(() -> copy(engineEvents, stream, redact));
-                if (isManager) {
+                if (swarmEvents.isPresent()) {
                     Thread requestThread = Thread.currentThread();
                     if (engineEvents != EngineResponse.EMPTY && until.isEmpty()) {
                         // End the stream when the engine restarts, so that the client reconnects.
                         engineCopy.whenComplete((done, failure) -> requestThread.interrupt());
                     }
                     try {
-                        control.events().follow(since, until, filter.includesTasks(), event -> {
+                        swarmEvents.get().follow(since, until, filter.includesTasks(), event -> {
                             if (filter.test(event)) {
                                 write(stream, ApiCall.toJsonLine(EventFilter.toJson(event)));
                             }

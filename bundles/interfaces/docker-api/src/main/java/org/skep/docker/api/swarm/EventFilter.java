@@ -52,6 +52,12 @@ record EventFilter(Filters filters) {
                 && filters.matchesAny(SCOPE, "local"::equals);
     }
 
+    boolean includesSwarmEvents() {
+        return filters.matchesAny(TYPE, type -> !type.equals("container"))
+                && filters.get("container").isEmpty()
+                && filters.matchesAny(SCOPE, SWARM::equals);
+    }
+
     /** Task events are frequent, so they are included only if the type filter names the task type. */
     boolean includesTasks() {
         return filters.get(TYPE).contains(TASK);

@@ -74,9 +74,6 @@ public record LogEndpoints(Control control, DisconnectWatcher disconnectWatcher)
                                     },
                                     warning -> write(stream, encoder.warning(warning)));
                 } catch (SkepException e) {
-                    if (!e.code().equals(Logs.TOO_MANY_READERS)) {
-                        throw e;
-                    }
                     // The status has been sent. Without an error frame, the client would see empty logs.
                     write(stream, encoder.warning(e.line()));
                 }

@@ -19,11 +19,8 @@ import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.cluster.PluginValidator;
 import org.skep.control.support.ErrorValues;
-import org.skep.protocol.FeatureLevel;
-import org.skep.protocol.Names;
-import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Cluster;
 import org.skep.protocol.control.ControlGrpc;
-import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.plugin.DisabledPlugin;
 import org.skep.protocol.plugin.EnablePluginsRequest;
 import org.skep.protocol.plugin.PluginState;
@@ -70,12 +67,11 @@ public final class EnableOperations implements ControlMethods {
                 .map(reference -> find(all, view, reference))
                 .distinct()
                 .toList();
-        if (request.getEnabled()) {
-            enable(named, all);
-        } else {
-            disable(named.stream().filter(plugin -> !plugin.isDisabled()).toList(), all);
-        }
+        long switches = request.getEnabled()
+                ? enable(named, all)
+                : disable(named.stream().filter(plugin -> !plugin.isDisabled()).toList(), all);
         return PluginStateList.newBuilder()
+                .setSwitches(switches)
                 .addAllPlugins(named.stream().map(KnownPlugin::state).toList())
                 .build();
     }
@@ -98,10 +94,10 @@ public final class EnableOperations implements ControlMethods {
                         "\"plugin ls --all\" lists the plugins; the shell and the core are not plugins"));
     }
 
-    private void enable(List<KnownPlugin> named, List<KnownPlugin> all) {
+    private long enable(List<KnownPlugin> named, List<KnownPlugin> all) {
         Map<KnownPlugin, Set<String>> dependents = all.stream()
                 .collect(Collectors.toMap(plugin -> plugin, plugin -> inventory.dependents(plugin.bundle())));
-        update(all, (view, disabled) -> {
+        return update(all, (view, disabled) -> {
             disabled.removeIf(stored -> bundles(named).contains(stored.getBundle()));
             for (KnownPlugin plugin : named) {
                 String needed = all.stream()
@@ -119,13 +115,13 @@ public final class EnableOperations implements ControlMethods {
         });
     }
 
-    private void disable(List<KnownPlugin> named, List<KnownPlugin> all) {
+    private long disable(List<KnownPlugin> named, List<KnownPlugin> all) {
         List<PluginUsage.Use> reported = inventory.reportedUses(bundles(named));
         List<KnownPlugin> others =
                 all.stream().filter(plugin -> !named.contains(plugin)).toList();
         Map<KnownPlugin, List<KnownPlugin>> dependents =
                 named.stream().collect(Collectors.toMap(plugin -> plugin, plugin -> dependents(plugin, others)));
-        update(all, (view, disabled) -> {
+        return update(all, (view, disabled) -> {
             requireCurrentNodes(view);
             for (KnownPlugin plugin : named) {
                 String failure = "cannot disable plugin " + plugin.name() + ": ";
@@ -136,14 +132,16 @@ public final class EnableOperations implements ControlMethods {
                     throw SkepException.state(
                             ErrorCodes.IN_USE,
                             failure + plugin.obstacle().get(),
-                            "try again when the plugin is running");
+                            "try again when the plugin runs there, or see \"plugin ps " + plugin.name() + "\"");
                 }
                 List<String> users = users(plugin, view, reported, dependents.get(plugin));
                 if (!users.isEmpty()) {
                     throw SkepException.state(
                             ErrorCodes.IN_USE,
                             failure + "it is used by " + String.join(", ", users),
-                            "change or remove the objects first, and disable the plugins together");
+                            dependents.get(plugin).isEmpty()
+                                    ? "change or remove the objects first"
+                                    : "name the plugins that use it in the same command");
                 }
                 disabled.add(plugin.declarations());
             }
@@ -152,13 +150,7 @@ public final class EnableOperations implements ControlMethods {
 
     /** A node of the previous release would keep running the plug-in. */
     private static void requireCurrentNodes(View view) {
-        String older = view.nodes().all().stream()
-                .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN && node.hasDescription())
-                .filter(node -> !StockEngine.runsOn(node)
-                        && node.getDescription().getFeatureLevel() < FeatureLevel.DISABLED_PLUGINS)
-                .map(Names::of)
-                .sorted()
-                .collect(Collectors.joining(", "));
+        String older = String.join(", ", new DisabledPlugins(view).olderNodes());
         if (!older.isEmpty()) {
             throw SkepException.state(
                     ErrorCodes.OLDER_MANAGERS,
@@ -167,9 +159,13 @@ public final class EnableOperations implements ControlMethods {
         }
     }
 
-    /** Changes the list of disabled plug-ins, unless that list has changed since the checks before the transaction. */
-    private void update(List<KnownPlugin> all, BiConsumer<View, List<DisabledPlugin>> change) {
-        store.update(tx -> {
+    /**
+     * Changes the list of disabled plug-ins, unless that list has changed since the checks before the transaction.
+     *
+     * @return the number that each node reports when the node has applied the change
+     */
+    private long update(List<KnownPlugin> all, BiConsumer<View, List<DisabledPlugin>> change) {
+        return store.update(tx -> {
             DisabledPlugins stored = new DisabledPlugins(tx);
             if (all.stream()
                     .anyMatch(plugin ->
@@ -179,11 +175,13 @@ public final class EnableOperations implements ControlMethods {
             }
             List<DisabledPlugin> disabled = new ArrayList<>(stored.all());
             change.accept(tx, disabled);
-            tx.update(tx.cluster().orElseThrow().toBuilder()
+            Cluster cluster = tx.cluster().orElseThrow();
+            tx.update(cluster.toBuilder()
+                    .setPluginSwitches(cluster.getPluginSwitches() + 1)
                     .clearDisabledPlugins()
                     .addAllDisabledPlugins(disabled)
                     .build());
-            return null;
+            return cluster.getPluginSwitches() + 1;
         });
     }
 

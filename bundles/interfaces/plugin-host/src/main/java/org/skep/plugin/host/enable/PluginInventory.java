@@ -101,7 +101,9 @@ public final class PluginInventory {
                     new SwarmBundles.Drivers(
                             DriverUsage.reported(plugin, view.nodes().all(), HostPlugin::getVolumeDriversList),
                             DriverUsage.reported(plugin, view.nodes().all(), HostPlugin::getNetworkDriversList)),
-                    PluginVersions.isUpdating(plugin) ? Optional.of("its update is in progress") : Optional.empty()));
+                    PluginVersions.isUpdating(plugin)
+                            ? Optional.of("its update is in progress")
+                            : findStopped(plugin.getBundle())));
         }
         for (PluginCatalog.BuiltIn plugin : catalog().builtIn()) {
             plugins.add(describe(
@@ -113,12 +115,16 @@ public final class PluginInventory {
                             .setDescription(plugin.description())
                             .setState(plugin.required() ? State.REQUIRED : State.ENABLED),
                     plugin.drivers(),
-                    plugin.running()
-                            ? Optional.empty()
-                            : Optional.of(
-                                    "its users are unknown while " + plugin.bundle() + " is stopped on the leader")));
+                    findStopped(plugin.bundle())));
         }
         return plugins;
+    }
+
+    /** Only a running plug-in declares its options and reports its users. */
+    private Optional<String> findStopped(String bundle) {
+        return catalog().isRunning(bundle)
+                ? Optional.empty()
+                : Optional.of("its users are unknown while " + bundle + " does not run on the leader");
     }
 
     private KnownPlugin describe(
