@@ -75,6 +75,11 @@ class DisabledPluginsIT {
         assertThat(swarm.skep("plugin inspect -f {{.UsedBy}} jobs")).contains("service nightly");
         swarm.skep("plugin disable dashboard");
         swarm.skep("overview");
+        assertFails("plugin set ingress dashboard=swarm.test", "plugin enable dashboard");
+        assertFails(
+                "stack deploy --git https://127.0.0.1:1/shop.git --git-webhook-secret hook shop",
+                "plugin enable dashboard");
+        assertFails("plugin disable docker-api", "used by plugin metrics");
         swarm.skep("plugin enable dashboard");
         assertFails("plugin disable overlay", "part of the core");
         assertFails("plugin disable shell", "the shell and the core are not plugins");

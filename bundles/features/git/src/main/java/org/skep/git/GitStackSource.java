@@ -54,6 +54,9 @@ public final class GitStackSource implements StackSource {
         String name = request.stack();
         GitStack.requireNotPaused(swarm.view(), name);
         Source source = GitFlags.parse(request, deployer.userOf(session));
+        if (!source.webhookSecret().isEmpty()) {
+            swarm.view().requireEnabled("org.skep.dashboard", "cannot receive webhooks");
+        }
         // A wrong URL or key must not replace a source that works.
         repositories.connect(source.authorize(name, deployer, swarm.view())).close();
         Optional<Log> log = swarm.compute(tx -> {

@@ -57,6 +57,13 @@ public record DisabledPlugins(View view) {
                 .findFirst();
     }
 
+    /** @param failure the start of the error message */
+    public void require(String bundle, String failure) {
+        find(bundle).ifPresent(plugin -> {
+            throw DisabledBundles.error(failure, plugin.getName());
+        });
+    }
+
     /** Returns the services, volumes and networks that use the plug-in's options or drivers. */
     public List<String> users(DisabledPlugin plugin) {
         return Stream.of(

@@ -133,6 +133,7 @@ public final class IngressSettings implements Settings {
         } else if (setting.name().startsWith("dns-")) {
             DnsSettings.validate(setting, value);
         } else if (setting.equals(DASHBOARD)) {
+            swarm.localView().requireEnabled("org.skep.dashboard", "cannot add the route of the dashboard");
             Route route = RouteParser.parseDashboard(value);
             RouteValidator.checkDashboard(route, swarm.localView());
             route.tls()

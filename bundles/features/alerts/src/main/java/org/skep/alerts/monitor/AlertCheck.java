@@ -34,6 +34,7 @@ public final class AlertCheck implements SwarmCheck {
             "node-unhealthy",
             "disk-nearly-full",
             "no-manager-may-fail",
+            "file-backup-failed",
             "plugin-failed",
             "root-ca-expiring");
 

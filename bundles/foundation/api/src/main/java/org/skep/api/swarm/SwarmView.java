@@ -68,6 +68,15 @@ public interface SwarmView {
     /** A change of the mode calls all controllers and watches. */
     RestoreMode restoreMode();
 
+    /**
+     * Fails, and names {@code plugin enable}, if the swarm has disabled a plug-in. Call this method before you store an
+     * object that {@link PluginUsage} would report for another plug-in.
+     *
+     * @param bundle the symbolic name of the plug-in
+     * @param failure the start of the error message, such as "cannot use a webhook"
+     */
+    void requireEnabled(String bundle, String failure);
+
     /** Returns why the drain of a node cannot move a volume, by the volume's name; empty if no move has failed. */
     Map<String, String> drainFailures(String nodeId);
 

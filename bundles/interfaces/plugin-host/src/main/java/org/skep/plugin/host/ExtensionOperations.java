@@ -19,7 +19,6 @@ import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.ServiceWriter;
 import org.skep.control.server.volume.VolumeMountValidator;
 import org.skep.control.support.DynamicReference;
-import org.skep.daemon.DisabledBundles;
 import org.skep.daemon.PluginCatalog;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.control.ControlGrpc;
@@ -135,9 +134,7 @@ public final class ExtensionOperations implements ControlMethods {
     void changeSettings(SetPluginSettingsRequest request) {
         View view = store.view();
         String owner = owner(view, request.getPlugin());
-        new DisabledPlugins(view).find(owner).ifPresent(plugin -> {
-            throw DisabledBundles.error("cannot change settings", plugin.getName());
-        });
+        new DisabledPlugins(view).require(owner, "cannot change settings");
         new PluginSettings(owner, registry).change(store, request.getValuesMap(), request.getResetsList());
     }
 

@@ -36,6 +36,7 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.extension.PluginResource;
 import org.skep.protocol.extension.PluginResources;
 import org.skep.rules.Dependents;
+import org.skep.rules.DisabledPlugins;
 import org.skep.rules.Revisions;
 import org.skep.rules.SpecsInUse;
 import org.skep.rules.volume.DrainRules;
@@ -141,6 +142,11 @@ class PluginView implements SwarmView {
         return SpecsInUse.ofUnsuccessfulReleases(view)
                 .<ServiceDefinition>map(SpecDefinition::new)
                 .toList();
+    }
+
+    @Override
+    public void requireEnabled(String bundle, String failure) {
+        new DisabledPlugins(view).require(bundle, failure);
     }
 
     @Override

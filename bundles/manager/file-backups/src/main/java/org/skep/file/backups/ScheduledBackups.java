@@ -9,6 +9,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -21,6 +22,8 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.check.Finding;
+import org.skep.api.check.HostCheck;
 import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
 import org.skep.api.file.TextLines;
@@ -45,7 +48,8 @@ import org.slf4j.LoggerFactory;
  */
 @Component(immediate = true)
 @SatisfyingConditionTarget("(osgi.condition.id=skep.manager)")
-public final class ScheduledBackups implements NodeQueryHandler<ScheduledBackups.Request, ScheduledBackups.Status> {
+public final class ScheduledBackups
+        implements NodeQueryHandler<ScheduledBackups.Request, ScheduledBackups.Status>, HostCheck {
 
     static final NodeQuery<Request, Status> QUERY = new NodeQuery<>("file-backups", Request.class, Status.class);
 
@@ -92,6 +96,23 @@ public final class ScheduledBackups implements NodeQueryHandler<ScheduledBackups
     @Override
     public Status handle(Request request) {
         return new Status(failure);
+    }
+
+    @Override
+    public String name() {
+        return "file-backups";
+    }
+
+    /** Reports a failure also while the plug-in {@code alerts} is disabled. */
+    @Override
+    public List<Finding> run() {
+        String last = failure;
+        return last.isEmpty()
+                ? List.of()
+                : List.of(Finding.warning(
+                        "the scheduled file backup failed: " + last,
+                        "The backup files of this manager are out of date.",
+                        "Check the settings backup-dir and backup-passphrase-file."));
     }
 
     private void runAndReschedule(Loop openLoop, NodeConfig.Backups settings) {

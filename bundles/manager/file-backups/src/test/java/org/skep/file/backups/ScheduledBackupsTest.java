@@ -166,11 +166,13 @@ class ScheduledBackupsTest {
     void reportsAFailureUntilABackupSucceeds() throws IOException {
         Files.delete(directory);
         start();
+        assertThat(scheduled.run()).hasSize(1);
         assertThat(scheduled.handle(new ScheduledBackups.Request()).failure())
                 .startsWith("cannot write to " + directory);
 
         Files.createDirectory(directory);
         loops.advance(Duration.ofMinutes(10));
         assertThat(scheduled.handle(new ScheduledBackups.Request()).failure()).isEmpty();
+        assertThat(scheduled.run()).isEmpty();
     }
 }
