@@ -42,7 +42,7 @@ class RandomRunTest {
                     "AcmeController|x-skep.image.*|x-skep.update.(canary-weight|max-error-rate)",
                     "the feature requires a CA, a registry or traffic"),
             Map.entry(
-                    "(Create|Update|Change|Remove|Purge)Plugins?|SetPluginSettings|CommitPluginTransaction|BeginUpgrade",
+                    "(Create|Update|Change|Remove|Purge|Enable)Plugins?|SetPluginSettings|CommitPluginTransaction|BeginUpgrade",
                     "there is no OSGi framework"),
             Map.entry("WriteMigration|LeaveSwarmMode", "there is no engine in swarm mode"),
             Map.entry("LanRangeController", "the simulated engine has no macvlan or ipvlan networks"),
