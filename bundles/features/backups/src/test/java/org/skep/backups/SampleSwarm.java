@@ -40,8 +40,8 @@ public final class SampleSwarm {
     }
 
     public VolumeSpec.Builder savedVolume(String name, String host, long bytes) {
-        SavedVolume saved =
-                new SavedVolume("offsite", name, name, "run", "snapshot-" + name, "series", Instant.EPOCH, bytes);
+        SavedVolume saved = new SavedVolume(
+                "offsite", name, name, "run", "snapshot-" + name, "series", Instant.EPOCH, bytes, false);
         objects.add(BackupContent.resource(SavedVolume.TYPE, saved.key(), saved).toBuilder());
         return volume(name, host);
     }

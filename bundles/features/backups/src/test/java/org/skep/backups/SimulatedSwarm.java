@@ -160,7 +160,7 @@ public final class SimulatedSwarm implements AutoCloseable {
         for (Volume volume : new DataInventory(view()).included()) {
             String name = Names.of(volume);
             String snapshot = agents.save(VolumeLocations.current(volume).get(0).getNodeId(), name, "run");
-            SavedVolume saved = new SavedVolume(TARGET, volume.getId(), name, "run", snapshot, "", now(), 100);
+            SavedVolume saved = new SavedVolume(TARGET, volume.getId(), name, "run", snapshot, "", now(), 100, false);
             plugin.update(tx -> tx.put(SavedVolume.TYPE, saved.key(), saved));
         }
         plugin.update(tx -> tx.put(SavedState.TYPE, TARGET, new SavedState(TARGET, "/backups", now(), 0)));

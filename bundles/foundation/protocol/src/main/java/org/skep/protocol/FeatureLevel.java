@@ -24,6 +24,9 @@ public final class FeatureLevel {
     /** The first level at which nodes stop disabled plug-ins. */
     public static final int DISABLED_PLUGINS = 5;
 
+    /** The first level at which nodes pause tasks for a backup. */
+    public static final int PAUSED_BACKUPS = 5;
+
     private FeatureLevel() {}
 
     /** Returns the lowest level of the managers among these nodes, but at most {@link #KNOWN}. */

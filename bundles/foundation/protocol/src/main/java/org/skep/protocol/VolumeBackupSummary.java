@@ -2,6 +2,7 @@ package org.skep.protocol;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.protocol.volume.VolumeBackupRun;
@@ -12,6 +13,8 @@ public record VolumeBackupSummary(Volume volume) {
 
     /** The step in which restic reads the volume. */
     public static final String SAVING_STEP = "saving the data";
+
+    public static final String COPYING_STEP = "making a local copy";
 
     /** Returns the time at which the last successful backup finished. */
     public Optional<Instant> lastSuccess() {
@@ -38,7 +41,7 @@ public record VolumeBackupSummary(Volume volume) {
 
     /** Returns how long a run may delay other volumes. Transfers would compete for the network and the disks. */
     public static Duration stallTime(VolumeBackupRun run) {
-        if (run.hasRestore() || run.getStep().equals(SAVING_STEP)) {
+        if (run.hasRestore() || List.of(COPYING_STEP, SAVING_STEP).contains(run.getStep())) {
             return Duration.ofHours(1);
         }
         return Duration.ofMinutes(run.hasVerify() ? 10 : 1);

@@ -182,8 +182,10 @@ public final class VolumeLocations {
      * then no longer a duplicate of the current data.
      */
     public static Volume withoutCurrent(Volume volume) {
-        Volume.Builder changed =
-                volume.toBuilder().clearRestored().clearUndecided().clearAssignments();
+        Volume.Builder changed = RecoveryPoints.clear(volume).toBuilder()
+                .clearRestored()
+                .clearUndecided()
+                .clearAssignments();
         changed.getLocationsBuilderList().stream()
                 .filter(location -> location.getState() != VolumeLocation.State.INCOMPLETE)
                 .forEach(location -> location.setState(VolumeLocation.State.OUTDATED));
@@ -215,7 +217,7 @@ public final class VolumeLocations {
         return location.getHostname().isEmpty() ? location.getNodeId() : location.getHostname();
     }
 
-    /** Records whether the node may have the temporary files of a restore. */
+    /** Records whether the node may have the temporary files of a backup or a restore. */
     public static Volume withRestoreFiles(Volume volume, String nodeId, boolean present) {
         List<String> others = volume.getBackup().getRestoreNodeIdsList().stream()
                 .filter(id -> !id.equals(nodeId))

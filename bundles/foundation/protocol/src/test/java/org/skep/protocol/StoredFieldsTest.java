@@ -28,6 +28,9 @@ class StoredFieldsTest {
             + "|Service.used_sources|UsedMountSource|TaskStatus.(paths_before_start|PathsBeforeStartEntry)).*"
             + "|skep.v1.HostPathState.*";
 
+    /** The default mode has another name. Only its number is stored. */
+    private static final String RENAMED = "skep.v1.VolumeBackupPolicy.Mode.LIVE 0";
+
     /** The {@code since} level by {@code NAME NUMBER TYPE}, for each field and each value of an enum. */
     private final Map<String, Integer> fields = storedFields();
 
@@ -48,7 +51,7 @@ class StoredFieldsTest {
     void releasedFieldsKeepTheirNamesNumbersAndTypes() {
         assertThat(released.stream().skip(1).filter(field -> !fields.containsKey(field)))
                 .as("removed fields, which StateMigration converts")
-                .allMatch(field -> field.matches(MIGRATED));
+                .allMatch(field -> field.matches(MIGRATED) || field.equals(RENAMED));
     }
 
     @Test

@@ -21,6 +21,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.plugin.DisabledPlugin;
+import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.store.View;
 
 /** The rules for disabled plug-ins: which objects use a plug-in, and that no object starts to use a disabled one. */
@@ -140,6 +141,7 @@ public record DisabledPlugins(View view) {
 
     private static boolean hasDataOperation(Volume volume) {
         return volume.getSpec().hasBackup()
+                || volume.getSpec().getRelocate() == RelocatePolicy.RESTORE
                 || volume.hasPendingRestore()
                 || volume.hasLock()
                 || VolumeLocations.isMoving(volume);

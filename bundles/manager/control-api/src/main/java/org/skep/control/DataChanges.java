@@ -53,9 +53,9 @@ public record DataChanges(Control control, ListDataRowsRequest selection, Option
                 .toList();
     }
 
-    /** A remedy can also name a node. */
+    /** A remedy can also name a node, and the loss changes with the time. */
     private static DataRow withoutNodes(DataRow row) {
-        return row.toBuilder().clearNodes().clearRemedy().build();
+        return row.toBuilder().clearNodes().clearRemedy().clearLoss().build();
     }
 
     private static ListDataRowsRequest select(String service) {

@@ -33,6 +33,7 @@ import org.skep.control.server.service.ServiceWriter;
 import org.skep.control.server.service.UpdateHoldWriter;
 import org.skep.control.server.validation.ServiceValidator;
 import org.skep.control.server.volume.BackupSettingsWriter;
+import org.skep.control.server.volume.RelocateSettings;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.ContainerSpec;
@@ -54,7 +55,6 @@ import org.skep.protocol.revision.Requester;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
-import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.rules.JobVersions;
 import org.skep.rules.SpecsInUse;
 import org.skep.rules.placement.ServiceReplacement;
@@ -176,20 +176,19 @@ public final class StackDeployment {
      * Applies the {@code x-skep} settings of a volume that was deployed. A setting that the stack does not declare keeps
      * its value, so that a deploy never ends backups that a command scheduled. A rollback never shortens the retention.
      */
-    void applyVolumeSettings(VolumeSpec declared, boolean rollback) {
+    Optional<Volume> applyVolumeSettings(VolumeSpec declared, boolean rollback) {
         String name = declared.getAnnotations().getName();
-        Optional<Volume> deployed = tx.volumes().named(name);
-        if (deployed.isEmpty()) {
-            return;
-        }
-        Volume volume = deployed.get();
-        Volume.Builder changed = StackErrors.withObjectName(
-                name, () -> new BackupSettingsWriter(tx).deploy(volume, declared, isCreated(volume), rollback))
-                .toBuilder();
-        if (declared.getRelocate() != RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED) {
-            changed.getSpecBuilder().setRelocate(declared.getRelocate());
-        }
-        updateVolume(volume, changed.build());
+        tx.volumes()
+                .named(name)
+                .ifPresent(volume -> updateVolume(
+                        volume,
+                        StackErrors.withObjectName(
+                                name,
+                                () -> RelocateSettings.apply(
+                                        new BackupSettingsWriter(tx)
+                                                .deploy(volume, declared, isCreated(volume), rollback),
+                                        declared))));
+        return tx.volumes().named(name);
     }
 
     private boolean isCreated(Volume volume) {

@@ -265,7 +265,11 @@ public final class StackOperations implements ControlMethods {
         return deployment -> {
             stackNetworks.forEach(deployment::deployNetwork);
             stackVolumes.forEach(deployment::deployVolume);
-            stack.getVolumesList().forEach(volume -> deployment.applyVolumeSettings(volume, rollback));
+            stack.getVolumesList().forEach(declared -> deployment
+                    .applyVolumeSettings(declared, rollback)
+                    // A removed schedule must not fail a rollback.
+                    .filter(any -> !rollback)
+                    .ifPresent(volume -> volumes.requireRestorable(volume, declared)));
         };
     }
 

@@ -175,6 +175,7 @@ final class Worker implements ManagerSession.Events {
         this.requests = new NodeRequestHandler(
                 blockingExecutor,
                 tasks::get,
+                tasks::all,
                 new NetworkProbe(drivers, networks),
                 drivers,
                 attachments,

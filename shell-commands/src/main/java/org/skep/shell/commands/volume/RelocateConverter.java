@@ -7,15 +7,18 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Parses the value of {@code --relocate}. */
 final class RelocateConverter implements ITypeConverter<RelocatePolicy> {
-    static final String DESCRIPTION = "What happens if the volume's node cannot run its task: copy, wait or empty";
+    static final String DESCRIPTION =
+            "What happens if the volume's node cannot run its task: copy, wait, restore or empty";
 
     @Override
     public RelocatePolicy convert(String text) {
         return switch (text) {
             case "copy" -> RelocatePolicy.COPY;
             case "wait" -> RelocatePolicy.WAIT;
+            case "restore" -> RelocatePolicy.RESTORE;
             case "empty" -> RelocatePolicy.EMPTY;
-            default -> throw new TypeConversionException(ValueException.shown(text) + " is not copy, wait or empty");
+            default ->
+                throw new TypeConversionException(ValueException.shown(text) + " is not copy, wait, restore or empty");
         };
     }
 }

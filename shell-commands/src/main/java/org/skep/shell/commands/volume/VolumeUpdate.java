@@ -52,6 +52,14 @@ public final class VolumeUpdate implements ShellCommand, Validatable {
             description = RelocateConverter.DESCRIPTION)
     private RelocatePolicy relocate;
 
+    @Recorded
+    @Option(
+            names = "--restore-after",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "How long the node must be down before the policy restore applies (default 5m)")
+    private com.google.protobuf.Duration restoreAfter;
+
     @Option(
             names = "--start-empty",
             description = "Let the waiting task start on another node, without the data; the data is not deleted")
@@ -82,7 +90,7 @@ public final class VolumeUpdate implements ShellCommand, Validatable {
     @Option(
             names = "--backup-mode",
             paramLabel = "MODE",
-            description = "'live', or 'stop' to stop the volume's tasks during a backup")
+            description = "What happens to the volume's tasks: 'pause' briefly, 'stop' during a backup, or stay 'live'")
     private String backupMode;
 
     @Option(
@@ -104,6 +112,14 @@ public final class VolumeUpdate implements ShellCommand, Validatable {
             converter = DurationConverter.class,
             description = "Time limit of a backup (default 1h in mode stop, otherwise 24h)")
     private com.google.protobuf.Duration backupTimeout;
+
+    @Recorded
+    @Option(
+            names = "--backup-max-pause",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "Time limit of the pause in a backup (default 10s)")
+    private com.google.protobuf.Duration backupMaxPause;
 
     @Option(names = "--backup-exclude", description = "Leave the volume out of backups of the whole swarm")
     private Boolean backupExclude;
@@ -146,6 +162,7 @@ public final class VolumeUpdate implements ShellCommand, Validatable {
         }
         UpdateVolumeRequest.Builder request = UpdateVolumeRequest.newBuilder().setReference(reference);
         Optional.ofNullable(relocate).ifPresent(request::setRelocate);
+        Optional.ofNullable(restoreAfter).ifPresent(request::setRestoreAfter);
         Optional.ofNullable(node).ifPresent(request::setUseNode);
         Optional.ofNullable(service).ifPresent(request::setService);
         if (startEmpty) {
@@ -156,7 +173,7 @@ public final class VolumeUpdate implements ShellCommand, Validatable {
     }
 
     private boolean changesPlacement() {
-        return startEmpty || node != null || relocate != null;
+        return startEmpty || node != null || relocate != null || restoreAfter != null;
     }
 
     private VolumeBackupSettings backupSettings() {
@@ -165,6 +182,7 @@ public final class VolumeUpdate implements ShellCommand, Validatable {
                 backupMode,
                 backupBefore,
                 backupTimeout,
+                backupMaxPause,
                 backupVerify,
                 backupExclude,
                 new RetentionOptions());

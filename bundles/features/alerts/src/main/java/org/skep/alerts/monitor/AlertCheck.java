@@ -112,6 +112,7 @@ public final class AlertCheck implements SwarmCheck {
                     case "certificate" -> "certificate ls";
                     case "route" -> "route ls";
                     case "notifier" -> "notifier ls";
+                    case "volume" -> "volume data";
                     case "backup", "swarm", "restore" -> "backup-target ls";
                     case "git", "release" -> "stack history " + subject;
                     case "reboot" -> "node reboot";

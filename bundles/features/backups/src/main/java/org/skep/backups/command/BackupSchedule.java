@@ -86,7 +86,7 @@ public final class BackupSchedule implements ShellCommand, Validatable {
     public Outcome run(Session session) throws InterruptedException {
         Optional<Volume> volume = selection.volume(control);
         if (volume.isPresent()) {
-            new VolumeBackupSettings(selection.target().orElse(null), null, null, null, null, null, retention)
+            new VolumeBackupSettings(selection.target().orElse(null), null, null, null, null, null, null, retention)
                     .save(control, volume.get(), Optional.of(schedule), timezone);
             return Outcome.text(Names.of(volume.get()));
         }

@@ -98,6 +98,7 @@ record JobSchedule(Swarm swarm, ManagerStore store, BackupJob job) {
             }
             tx.delete(BackupJob.SETTINGS, job.key());
             tx.delete(BackupJob.RESULT, job.key());
+            tx.delete(BackupJob.ATTEMPTS, job.key());
             return Outcome.text(job.target());
         });
     }

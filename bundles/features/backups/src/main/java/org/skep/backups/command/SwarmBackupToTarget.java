@@ -1,6 +1,7 @@
 package org.skep.backups.command;
 
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -23,6 +24,7 @@ import org.skep.control.server.ManagerStore;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Times;
+import org.skep.protocol.volume.Consistency;
 import org.skep.protocol.volume.VolumeSnapshot;
 
 /** {@code swarm backup --target}, and the code of {@code backup status} and {@code backup ls}. */
@@ -94,8 +96,18 @@ public final class SwarmBackupToTarget implements TargetBackups {
                         .truncatedTo(ChronoUnit.SECONDS)
                         .toString()),
                 Column.of("SWARM", "Swarm", VolumeSnapshot::getSeries),
-                Column.of(
-                        "PROBLEM", "Problem", backup -> backup.getLacksVolumes() ? "some volumes were not saved" : ""));
+                Column.of("PROBLEM", "Problem", SwarmBackupToTarget::problem));
         return Outcome.table(columns, backups, options);
+    }
+
+    private static String problem(VolumeSnapshot backup) {
+        List<String> problems = new ArrayList<>();
+        if (backup.getLacksVolumes()) {
+            problems.add("some volumes were not saved");
+        }
+        if (backup.getConsistency() == Consistency.NOT_CONSISTENT) {
+            problems.add("some snapshots are not consistent");
+        }
+        return String.join("; ", problems);
     }
 }

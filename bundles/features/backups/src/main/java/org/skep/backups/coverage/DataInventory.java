@@ -188,7 +188,7 @@ public record DataInventory(View view) {
         return unsafe
                 ? Optional.of("volume " + name
                         + " looks like a database, and a copy of changing files may be unusable; run \"volume update "
-                        + name + " --backup-mode stop\", or set a dump command with --backup-before")
+                        + name + " --backup-mode pause\", or set a dump command with --backup-before")
                 : Optional.empty();
     }
 }

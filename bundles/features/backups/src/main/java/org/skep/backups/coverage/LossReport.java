@@ -20,6 +20,8 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.value.DecimalSize;
+import org.skep.protocol.volume.Consistency;
+import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.store.View;
 
@@ -104,8 +106,11 @@ public record LossReport(View state, SwarmView plugin, Findings findings) {
             return saved(
                     name,
                     time,
-                    warning.orElse(DecimalSize.print(snapshot.get().sizeBytes())),
+                    mark(snapshot.get().inconsistent())
+                            + warning.orElse(DecimalSize.print(snapshot.get().sizeBytes())),
                     warning.isPresent()
+                            || snapshot.get().inconsistent()
+                                    && volume.getSpec().getBackup().getMode() != VolumeBackupPolicy.Mode.LIVE
                             || time.isBefore(backup.orElseThrow().state().time()));
         }
         VolumeBackupRun own = volume.getBackup().getLastBackup();
@@ -114,12 +119,18 @@ public record LossReport(View state, SwarmView plugin, Findings findings) {
             return saved(
                     name,
                     Times.instant(own.getQueuedAt()),
-                    "requires \"volume restore\" from target " + own.getBackup().getTarget(),
+                    mark(own.getConsistency() == Consistency.NOT_CONSISTENT)
+                            + "requires \"volume restore\" from target "
+                            + own.getBackup().getTarget(),
                     true);
         }
         return problem.or(() -> ownProblem)
                 .map(found -> lost(name, found))
                 .orElse(new Line(name, Cell.State.BAD, "Everything", "not in a backup yet"));
+    }
+
+    private static String mark(boolean inconsistent) {
+        return inconsistent ? "not consistent; " : "";
     }
 
     private static Line lost(String name, Findings.Problem problem) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,9 +34,12 @@ import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.store.ObjectChange;
+import org.skep.protocol.volume.Consistency;
+import org.skep.protocol.volume.RecoveryPoint;
 import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeSnapshot;
+import org.skep.rules.volume.BackupGroups;
 import org.skep.store.inventory.Inventory;
 
 /**
@@ -73,11 +77,18 @@ final class BackupWriter {
                                     .map(plugin -> plugin.getFile().getDigest())
                                     .toList());
             target.prepare();
-            for (Volume volume : inventory.included()) {
+            for (Volume volume : inGroups(inventory)) {
                 context.showStep("Saving volume " + Names.of(volume));
                 previousSnapshot(volume).ifPresent(previous -> saved.put(volume.getId(), previous));
                 context.attempt("volume " + Names.of(volume), () -> save(volume));
                 warnOnce(volume, inventory.databaseWarning(volume));
+            }
+            if (context.repeatsSavedBackup()) {
+                volumeRuns.awaitStalled();
+                if (context.hasFailed()) {
+                    // Further incomplete backups would displace older backups in the retention.
+                    return "";
+                }
             }
             SavedState description = new SavedState(context.targetName(), target.location(), state.madeAt(), fileBytes);
             id = saveState(scratch, describing(state, description, images), description);
@@ -94,6 +105,16 @@ final class BackupWriter {
             context.attempt("old backups were not deleted", () -> expire(state));
         }
         return "Saved backup " + id;
+    }
+
+    /** A volume records only its last runs, so the result of a common run must be read soon. */
+    private static List<Volume> inGroups(DataInventory inventory) {
+        Set<Volume> included = new LinkedHashSet<>(inventory.included());
+        return included.stream()
+                .flatMap(volume -> new BackupGroups(inventory.view()).of(volume).stream())
+                .filter(included::contains)
+                .distinct()
+                .toList();
     }
 
     private String saveState(Scratch scratch, Backup state, SavedState description)
@@ -166,7 +187,8 @@ final class BackupWriter {
                         id,
                         run.getSeries(),
                         Times.instant(run.getQueuedAt()),
-                        run.getSizeBytes()));
+                        run.getSizeBytes(),
+                        run.getConsistency() == Consistency.NOT_CONSISTENT));
     }
 
     private void warnOnce(Volume volume, Optional<String> warning) throws InterruptedException {
@@ -217,8 +239,11 @@ final class BackupWriter {
                     "check that no backup has a time in the future");
         }
         for (SavedVolume volume : saved.values()) {
+            Optional<RecoveryPoint> needed = volumeRuns.recoveryPoint(volume.volumeId());
             List<VolumeSnapshot> candidates = snapshots.getOrDefault(volume.volumeId(), List.of()).stream()
                     .filter(snapshot -> !DeletionRules.isHeld(snapshot, holds))
+                    .filter(snapshot -> needed.filter(point -> snapshot.getId().startsWith(point.getSnapshotId()))
+                            .isEmpty())
                     .toList();
             List<String> expired = expired(candidates, volume.series(), required);
             if (!expired.isEmpty()) {

@@ -32,6 +32,7 @@ import org.skep.control.access.Principal;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.images.ImageBackups;
+import org.skep.protocol.BackupRetries;
 import org.skep.shell.feature.Features;
 import org.skep.store.View;
 import org.slf4j.Logger;
@@ -146,7 +147,22 @@ public final class JobController implements Controller {
                 .filter(settings -> !settings.nextDue().isAfter(now)
                         && tx.get(BackupJob.RUN, key).stream().allMatch(BackupJob.Run::isReplaceable))
                 .ifPresent(settings -> {
-                    tx.put(BackupJob.RUN, key, BackupJob.Run.queued(settings.job(), settings.keep(), now));
+                    BackupJob.Run run = BackupJob.Run.queued(settings.job(), settings.keep(), now);
+                    tx.put(BackupJob.RUN, key, run);
+                    if (settings.job().kind() == BackupJob.Kind.BACKUP) {
+                        tx.put(
+                                BackupJob.ATTEMPTS,
+                                key,
+                                tx.get(BackupJob.ATTEMPTS, key)
+                                        // After the next regular due time, the attempts begin anew.
+                                        .filter(earlier -> earlier.failed() > 0
+                                                && settings.dueAfter(earlier.since())
+                                                        .nextDue()
+                                                        .isAfter(now))
+                                        .map(earlier ->
+                                                new BackupJob.Attempts(run.id(), earlier.since(), earlier.failed()))
+                                        .orElse(new BackupJob.Attempts(run.id(), now, 0)));
+                    }
                     tx.put(BackupJob.SETTINGS, key, settings.dueAfter(now));
                 });
     }
@@ -163,6 +179,7 @@ public final class JobController implements Controller {
             if (context.isCurrent(tx)) {
                 tx.delete(BackupJob.RUN, job.key());
             }
+            context.attempts(tx).ifPresent(attempts -> scheduleRetry(tx, context, attempts));
             tx.put(BackupJob.RESULT, job.key(), result);
             tx.event(
                     job.verb(),
@@ -174,6 +191,24 @@ public final class JobController implements Controller {
                             result.failed() ? result.failure() : result.summary()));
             result.warnings().forEach(warning -> tx.event("warning", job.target(), Map.of("message", warning)));
         });
+    }
+
+    private static void scheduleRetry(SwarmTransaction tx, RunContext context, BackupJob.Attempts attempts) {
+        String key = context.run().job().key();
+        int failed = attempts.failed() + 1;
+        tx.get(BackupJob.SETTINGS, key)
+                .filter(any -> context.needsRetry())
+                .flatMap(settings -> BackupRetries.next(failed, context.swarm().now(), settings.nextDue())
+                        .map(settings::dueAt))
+                .ifPresentOrElse(
+                        settings -> {
+                            tx.put(BackupJob.SETTINGS, key, settings);
+                            tx.put(
+                                    BackupJob.ATTEMPTS,
+                                    key,
+                                    new BackupJob.Attempts(attempts.runId(), attempts.since(), failed));
+                        },
+                        () -> tx.delete(BackupJob.ATTEMPTS, key));
     }
 
     private String attempt(RunContext context) {

@@ -9,6 +9,7 @@ import org.skep.api.SkepException;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.backups.state.BackupJob;
+import org.skep.backups.state.SavedState;
 
 /** Reports the progress of a run, and collects its problems, so that one failed volume does not end the run. */
 final class RunContext {
@@ -23,6 +24,7 @@ final class RunContext {
     private final BackupJob.Run run;
     private final List<String> problems = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
+    private boolean stoppedTasks;
 
     RunContext(Swarm swarm, BackupJob.Run run) {
         this.swarm = swarm;
@@ -77,6 +79,35 @@ final class RunContext {
 
     void fail(String problem) {
         problems.add(problem);
+    }
+
+    boolean hasFailed() {
+        return !problems.isEmpty();
+    }
+
+    void recordStoppedTasks() {
+        stoppedTasks = true;
+    }
+
+    /** Repeating a backup that has stopped tasks would be another outage. */
+    boolean needsRetry() {
+        return hasFailed() && !stoppedTasks;
+    }
+
+    /** Returns whether an earlier attempt for the same due time has saved an incomplete backup. */
+    boolean repeatsSavedBackup() {
+        SwarmView view = swarm.localView();
+        return attempts(view)
+                .filter(attempts -> attempts.failed() > 0)
+                .flatMap(attempts -> view.get(SavedState.TYPE, targetName())
+                        .filter(saved -> !saved.time().isBefore(attempts.since())))
+                .isPresent();
+    }
+
+    /** Returns empty unless this run is a scheduled backup. */
+    Optional<BackupJob.Attempts> attempts(SwarmView view) {
+        return view.get(BackupJob.ATTEMPTS, run.job().key())
+                .filter(attempts -> attempts.runId().equals(run.id()));
     }
 
     void warn(String warning) {

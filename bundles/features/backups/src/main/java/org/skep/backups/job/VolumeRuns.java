@@ -3,18 +3,22 @@ package org.skep.backups.job;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Control;
 import org.skep.control.LeaderStub;
 import org.skep.protocol.Names;
+import org.skep.protocol.RecoveryPoints;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeBackupSummary;
 import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.ForgetSnapshotsRequest;
+import org.skep.protocol.volume.RecoveryPoint;
 import org.skep.protocol.volume.SnapshotDeletion;
 import org.skep.protocol.volume.SnapshotSelection;
 import org.skep.protocol.volume.VolumeBackupPolicy;
@@ -44,6 +48,8 @@ final class VolumeRuns {
     private final RunContext context;
     private final Pause pause;
     private final List<Operation> unfinished = new ArrayList<>();
+    /** The backups that this object has queued or continued. Each also saves the other volumes of the same tasks. */
+    private final Set<String> backupRunIds = new HashSet<>();
 
     VolumeRuns(Supplier<View> state, Control control, RunContext context, Pause pause) {
         this.state = state;
@@ -61,6 +67,7 @@ final class VolumeRuns {
                         .setSwarmBackupId(context.run().id()))
                 .build();
         Operation operation = new Operation(volume, leader -> leader.backUpVolume(request), handler);
+        operation.isBackup = true;
         operation.run = volume.getBackup().getRunsList().stream()
                 .filter(run -> !run.hasFinishedAt()
                         && run.getBackup().getTarget().equals(context.targetName())
@@ -87,6 +94,13 @@ final class VolumeRuns {
                         SnapshotDeletion.newBuilder().setRepository(selection()).addAllSnapshotIds(snapshots))
                 .build();
         start(new Operation(volume, leader -> leader.forgetVolumeSnapshots(request), run -> {}));
+    }
+
+    Optional<RecoveryPoint> recoveryPoint(String volumeId) {
+        return state.get()
+                .volumes()
+                .get(volumeId)
+                .flatMap(volume -> RecoveryPoints.inTarget(volume, context.targetName()));
     }
 
     private SnapshotSelection.Builder selection() {
@@ -130,6 +144,8 @@ final class VolumeRuns {
         /** Empty while the volume is busy, for example with its own scheduled backup. */
         private Optional<VolumeBackupRun> run = Optional.empty();
 
+        private boolean isBackup;
+
         Operation(Volume volume, LeaderStub.LeaderCall<VolumeBackupRun> request, ResultHandler handler) {
             this.volume = volume;
             this.request = request;
@@ -143,7 +159,10 @@ final class VolumeRuns {
                         .volumes()
                         .get(volume.getId())
                         .orElseThrow(() -> SkepException.state(ErrorCodes.NOT_FOUND, "the volume was removed", ""));
-                run = run.map(queued -> read(current, queued.getId())).or(() -> queue(current));
+                run = run.map(queued -> read(current, queued.getId()))
+                        .or(() -> findRunOfGroup(current))
+                        .or(() -> queue(current));
+                run.filter(any -> isBackup).ifPresent(backup -> backupRunIds.add(backup.getId()));
                 if (run.filter(VolumeBackupRun::hasFinishedAt).isEmpty()) {
                     return false;
                 }
@@ -152,6 +171,12 @@ final class VolumeRuns {
                 context.fail("volume " + Names.of(volume) + ": " + e.line());
             }
             return true;
+        }
+
+        private Optional<VolumeBackupRun> findRunOfGroup(Volume current) {
+            return current.getBackup().getRunsList().stream()
+                    .filter(other -> isBackup && backupRunIds.contains(other.getId()))
+                    .findFirst();
         }
 
         private Optional<VolumeBackupRun> queue(Volume current) {
@@ -177,6 +202,9 @@ final class VolumeRuns {
 
         private void finish(VolumeBackupRun finished) throws InterruptedException {
             finished.getWarningsList().forEach(context::warn);
+            if (isBackup && finished.getStoppedTasks()) {
+                context.recordStoppedTasks();
+            }
             if (finished.getState() != VolumeBackupRun.State.SUCCEEDED) {
                 BackupProblem problem = finished.getProblem();
                 throw SkepException.state(problem.getCode(), problem.getMessage(), problem.getHint());

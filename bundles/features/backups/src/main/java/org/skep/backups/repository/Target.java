@@ -21,7 +21,9 @@ import org.skep.backup.file.Backup;
 import org.skep.backup.file.BackupFile;
 import org.skep.backup.file.Passphrase;
 import org.skep.backups.state.Retention;
+import org.skep.backups.state.SavedVolume;
 import org.skep.protocol.DeletionRules;
+import org.skep.protocol.volume.Consistency;
 import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.protocol.volume.VolumeSnapshot;
@@ -260,8 +262,13 @@ public class Target {
             throws IOException, InterruptedException {
         Path root = Files.createDirectories(scratch.path().resolve(ROOT));
         DurableFile.write(root.resolve(STATE_FILE), BackupFile.seal(backup, passphrase(stored.getPassword())));
-        return DeletionRules.shortId(state().saveState(root, backup.cluster().getId(), backupIds, lacksVolumes)
-                .getSnapshotId());
+        Consistency consistency =
+                new BackupContent("", backup).volumes().stream().anyMatch(SavedVolume::inconsistent)
+                        ? Consistency.NOT_CONSISTENT
+                        : Consistency.CONSISTENCY_UNKNOWN;
+        return DeletionRules.shortId(
+                state().saveState(root, backup.cluster().getId(), backupIds, lacksVolumes, consistency)
+                        .getSnapshotId());
     }
 
     /** The password of an existing target may be shorter than a passphrase must be. */

@@ -14,6 +14,7 @@ public record BackupJob(Kind kind, String target) {
     public static final ResourceType<Settings> SETTINGS = ResourceType.of("settings", Settings.class);
     public static final ResourceType<Run> RUN = ResourceType.of("run", Run.class);
     public static final ResourceType<Result> RESULT = ResourceType.of("result", Result.class);
+    public static final ResourceType<Attempts> ATTEMPTS = ResourceType.of("attempts", Attempts.class);
 
     public enum Kind {
         BACKUP,
@@ -30,12 +31,11 @@ public record BackupJob(Kind kind, String target) {
         }
 
         public Settings dueAfter(Instant time) {
-            return new Settings(
-                    job,
-                    schedule,
-                    timezone,
-                    keep,
-                    CronSchedule.parse(schedule, timezone).next(time));
+            return dueAt(CronSchedule.parse(schedule, timezone).next(time));
+        }
+
+        public Settings dueAt(Instant time) {
+            return new Settings(job, schedule, timezone, keep, time);
         }
     }
 
@@ -58,6 +58,15 @@ public record BackupJob(Kind kind, String target) {
             return waiting && job.kind() == Kind.BACKUP;
         }
     }
+
+    /**
+     * The attempts of a scheduled backup for one due time.
+     *
+     * @param runId the last attempt
+     * @param since when the first attempt was queued
+     * @param failed if not 0, the job's next due time is that of a further attempt
+     */
+    public record Attempts(String runId, Instant since, int failed) {}
 
     /** The result of the last run, which has succeeded if it has no problems. */
     public record Result(

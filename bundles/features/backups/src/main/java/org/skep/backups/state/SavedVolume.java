@@ -10,6 +10,7 @@ import org.skep.api.swarm.SwarmView;
  * The snapshot of a volume in the newest backup in a target.
  *
  * @param backupId the run that saved the snapshot, which is an earlier run if the newest run could not save the volume
+ * @param inconsistent whether the snapshot is known to have files from different moments
  */
 public record SavedVolume(
         String target,
@@ -19,7 +20,8 @@ public record SavedVolume(
         String snapshot,
         String series,
         Instant time,
-        long sizeBytes) {
+        long sizeBytes,
+        boolean inconsistent) {
 
     public static final ResourceType<SavedVolume> TYPE = ResourceType.of("saved-volume", SavedVolume.class);
 

@@ -5,11 +5,13 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.ComponentConstants;
 import org.osgi.service.component.annotations.Activate;
@@ -23,6 +25,7 @@ import org.skep.api.swarm.Indexed;
 import org.skep.control.schedule.CronSchedule;
 import org.skep.control.server.volume.RetentionGuard;
 import org.skep.protocol.Cluster;
+import org.skep.protocol.Ids;
 import org.skep.protocol.Names;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Times;
@@ -34,6 +37,8 @@ import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeBackupStatus;
+import org.skep.protocol.volume.VolumeLocation;
+import org.skep.rules.volume.BackupGroups;
 import org.skep.rules.volume.VolumeLease;
 import org.skep.store.Change;
 import org.skep.store.Kind;
@@ -127,24 +132,30 @@ public final class BackupReconciler implements Reconciler {
         }
     }
 
-    /** A backup starts again. Any other run fails, because by then it could destroy newer data. */
+    /** A backup or a failover starts again. Any other run fails, because by then it could destroy newer data. */
     private Volume suspendRun(Volume volume, String cause) {
         return BackupRuns.active(volume)
                 .map(run -> withoutLock(
                         run,
-                        run.hasBackup() && !run.getCancelRequested()
+                        isRepeatable(run) && !run.getCancelRequested()
                                 ? BackupRuns.change(
                                         volume, run.getId(), queued -> queued.setState(VolumeBackupRun.State.QUEUED)
-                                                .clearStep())
+                                                .clearStep()
+                                                .clearPause()
+                                                .clearWarnings())
                                 : BackupRuns.fail(volume, run.getId(), interrupted(run, cause), loop.now())))
                 .orElse(volume);
+    }
+
+    private static boolean isRepeatable(VolumeBackupRun run) {
+        return run.hasBackup() || run.hasFailover();
     }
 
     private static SkepException interrupted(VolumeBackupRun run, String cause) {
         return SkepException.state(
                 "BACKUP_INTERRUPTED",
                 cause + " during the operation",
-                run.hasRestore() ? BackupRunner.REPEAT_RESTORE : "try again");
+                run.hasRestore() ? SnapshotProcedures.REPEAT_RESTORE : "try again");
     }
 
     private static Volume withoutLock(VolumeBackupRun run, Volume volume) {
@@ -181,6 +192,9 @@ public final class BackupReconciler implements Reconciler {
             if (!advance(volume, now).equals(volume)) {
                 BackupRuns.update(store, volume.getId(), current -> advance(current, now));
             }
+            if (!dueGroup(store.view(), volume.getId(), now).isEmpty()) {
+                queueScheduledRun(volume.getId(), now);
+            }
         }
         startQueuedRuns();
         setTimer(now);
@@ -204,9 +218,9 @@ public final class BackupReconciler implements Reconciler {
     private Volume advance(Volume volume, Instant now) {
         Volume current = failAbandonedRun(volume, now);
         // During a restore, due times pass without a run, so that no backup becomes overdue.
-        return new RestoreModeRules(store.view()).paused() && isDue(current.getBackup(), now)
+        return hasNewSchedule(current) || new RestoreModeRules(store.view()).paused() && isDue(current.getBackup(), now)
                 ? withNextRun(current, now)
-                : advanceSchedule(current, now);
+                : current;
     }
 
     /** Also removes the run's lock, so that stopped tasks start without waiting for the lock to expire. */
@@ -225,21 +239,34 @@ public final class BackupReconciler implements Reconciler {
         return run.getState() == VolumeBackupRun.State.RUNNING && !threads.containsKey(run.getId());
     }
 
+    /**
+     * Returns the volumes that are saved with a due volume; empty while one of them is busy. Volumes that have failed
+     * together are also repeated together.
+     */
+    private static List<Volume> dueGroup(View view, String volumeId, Instant now) {
+        List<Volume> group = view.volumes().get(volumeId).filter(volume -> isDue(volume.getBackup(), now)).stream()
+                .flatMap(volume -> new BackupGroups(view).of(volume).stream())
+                .filter(volume -> !hasNewSchedule(volume)
+                        && volume.getBackup().hasNextRunAt()
+                        && (isDue(volume.getBackup(), now) || volume.getBackup().getFailedAttempts() > 0))
+                .toList();
+        return group.stream().allMatch(volume -> BackupRuns.active(volume).isEmpty()) ? group : List.of();
+    }
+
     /** Queues a due backup and stores the next due time in one change, so that no leader repeats or loses a run. */
-    private static Volume advanceSchedule(Volume volume, Instant now) {
-        VolumeBackupPolicy policy = volume.getSpec().getBackup();
-        VolumeBackupStatus status = volume.getBackup();
-        if (hasNewSchedule(volume)) {
-            return withNextRun(volume, now);
-        }
-        if (!isDue(status, now) || BackupRuns.active(volume).isPresent()) {
-            return volume;
-        }
-        VolumeBackupRun.Builder run = VolumeBackupRun.newBuilder()
-                .setBackup(policy)
-                .setScheduled(true)
-                .addAllUsers(status.getUsersList());
-        return withNextRun(BackupRuns.queue(volume, run, now), now);
+    private void queueScheduledRun(String volumeId, Instant now) throws InterruptedException {
+        String id = Ids.random();
+        store.update(tx -> {
+            for (Volume volume : dueGroup(tx, volumeId, now)) {
+                VolumeBackupRun.Builder run = VolumeBackupRun.newBuilder()
+                        .setId(id)
+                        .setBackup(volume.getSpec().getBackup())
+                        .setScheduled(true)
+                        .addAllUsers(volume.getBackup().getUsersList());
+                tx.update(withNextRun(BackupRuns.queue(volume, run, now), now));
+            }
+            return null;
+        });
     }
 
     private static boolean hasNewSchedule(Volume volume) {
@@ -278,16 +305,18 @@ public final class BackupReconciler implements Reconciler {
                 .filter(volume -> hasRun(volume, VolumeBackupRun.State.RUNNING)
                         && !hasStalled(volume.getBackup().getRuns(0)))
                 .count();
-        List<Volume> queued = volumes.stream()
-                .filter(volume -> hasRun(volume, VolumeBackupRun.State.QUEUED) && VolumeLease.isIdle(volume))
-                .filter(volume -> !volume.getBackup().getRuns(0).hasBackup() || !awaitsReconnect(volume))
+        Map<String, List<Volume>> queued = volumes.stream()
+                .filter(volume -> hasRun(volume, VolumeBackupRun.State.QUEUED))
                 .sorted(Comparator.comparing((Volume volume) ->
-                        Times.instant(volume.getBackup().getRuns(0).getQueuedAt())))
-                .toList();
-        for (Volume volume : queued) {
-            VolumeBackupRun run = volume.getBackup().getRuns(0);
-            if ((!run.getScheduled() || running < MAX_CONCURRENT_RUNS) && startRun(volume, run)) {
-                running++;
+                                Times.instant(volume.getBackup().getRuns(0).getQueuedAt()))
+                        .thenComparing(Names::of))
+                .collect(Collectors.groupingBy(
+                        volume -> volume.getBackup().getRuns(0).getId(), LinkedHashMap::new, Collectors.toList()));
+        for (List<Volume> group : queued.values()) {
+            if (group.stream().allMatch(volume -> VolumeLease.isIdle(volume) && !awaitsReconnect(volume))
+                    && (!group.get(0).getBackup().getRuns(0).getScheduled() || running < MAX_CONCURRENT_RUNS)
+                    && startRun(group)) {
+                running += group.size();
             }
         }
     }
@@ -299,22 +328,32 @@ public final class BackupReconciler implements Reconciler {
                 .isBefore(loop.now());
     }
 
-    /** After a leader change, a backup waits until the volume's node has reconnected or is down. */
+    /** After a leader change, a repeated run waits until its nodes have reconnected or are down. */
     private boolean awaitsReconnect(Volume volume) {
-        return VolumeLocations.current(volume).stream()
-                .flatMap(location -> store.view().nodes().get(location.getNodeId()).stream())
-                .anyMatch(node -> !BackupNodes.isReady(node) && node.getStatus().getState() != NodeStatus.State.DOWN);
+        VolumeBackupRun run = volume.getBackup().getRuns(0);
+        return isRepeatable(run)
+                && Stream.concat(
+                                VolumeLocations.current(volume).stream().map(VolumeLocation::getNodeId),
+                                Stream.of(run.getRestore().getNode()))
+                        .flatMap(nodeId -> store.view().nodes().get(nodeId).stream())
+                        .anyMatch(node ->
+                                !BackupNodes.isReady(node) && node.getStatus().getState() != NodeStatus.State.DOWN);
     }
 
     private static boolean hasRun(Volume volume, VolumeBackupRun.State state) {
         return BackupRuns.active(volume).filter(run -> run.getState() == state).isPresent();
     }
 
-    /** Returns false if the volume was locked or removed meanwhile. */
-    private boolean startRun(Volume volume, VolumeBackupRun run) throws InterruptedException {
+    /** Returns false if a volume was locked or removed meanwhile. */
+    private boolean startRun(List<Volume> volumes) throws InterruptedException {
+        VolumeBackupRun run = volumes.get(0).getBackup().getRuns(0);
         VolumeLease lease;
         try {
-            lease = VolumeLease.acquire(store, volume.getId(), BackupRuns.noun(run));
+            lease = VolumeLease.acquire(
+                    store,
+                    volumes.stream().map(Volume::getId).toList(),
+                    BackupRuns.noun(run),
+                    VolumeLease::requireIdle);
         } catch (SkepException e) {
             if (e.code().equals(ErrorCodes.VOLUME_BUSY) || e.code().equals(ErrorCodes.NOT_FOUND)) {
                 return false;
@@ -324,8 +363,8 @@ public final class BackupReconciler implements Reconciler {
         lease.update(current ->
                 BackupRuns.change(current, run.getId(), started -> started.setState(VolumeBackupRun.State.RUNNING)));
         Thread thread = new Thread(
-                new BackupRunner(store, broker, lease, volume, run, loop::now),
-                "skep-volume-" + BackupRuns.noun(run) + "-" + Names.of(volume));
+                new BackupRunner(new RunGroup(store, broker, lease, volumes, loop::now)),
+                "skep-volume-" + BackupRuns.noun(run) + "-" + Names.of(volumes.get(0)));
         threads.put(run.getId(), thread);
         startTimes.put(run.getId(), loop.now());
         thread.start();

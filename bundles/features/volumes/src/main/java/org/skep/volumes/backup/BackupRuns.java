@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.skep.api.SkepException;
-import org.skep.protocol.Ids;
+import org.skep.protocol.BackupRetries;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeBackupSummary;
@@ -19,6 +19,7 @@ import org.skep.store.Store;
 /** Reads and changes the backups and restores that a volume records. */
 final class BackupRuns {
     private static final int MAX_RUNS = 5;
+    private static final String CANCELLED = "CANCELLED";
 
     private BackupRuns() {}
 
@@ -35,12 +36,13 @@ final class BackupRuns {
         return VolumeBackupSummary.noun(run);
     }
 
+    /** @param run has an ID, which is the same for all volumes of the run */
     static Volume queue(Volume volume, VolumeBackupRun.Builder run, Instant now) {
         VolumeBackupStatus status = volume.getBackup();
         return volume.toBuilder()
                 .setBackup(status.toBuilder()
                         .clearRuns()
-                        .addRuns(run.setId(Ids.random()).setQueuedAt(Times.timestamp(now)))
+                        .addRuns(run.setQueuedAt(Times.timestamp(now)))
                         .addAllRuns(retainedRuns(volume)))
                 .build();
     }
@@ -73,13 +75,14 @@ final class BackupRuns {
     }
 
     static Volume succeed(Volume volume, String runId, Instant now) {
-        return change(volume, runId, run -> run.setState(VolumeBackupRun.State.SUCCEEDED)
+        return change(withRetry(volume, runId, false, now), runId, run -> run.setState(VolumeBackupRun.State.SUCCEEDED)
                 .clearStep()
                 .setFinishedAt(Times.timestamp(now)));
     }
 
     static Volume fail(Volume volume, String runId, SkepException cause, Instant now) {
-        return change(volume, runId, run -> run.setState(VolumeBackupRun.State.FAILED)
+        return change(withRetry(volume, runId, !cause.code().equals(CANCELLED), now), runId, run -> run.setState(
+                        VolumeBackupRun.State.FAILED)
                 .clearStep()
                 .setFinishedAt(Times.timestamp(now))
                 .setProblem(BackupProblem.newBuilder()
@@ -88,8 +91,23 @@ final class BackupRuns {
                         .setHint(cause.hint())));
     }
 
+    /** Sets the next run at the end of a scheduled backup. Repeating a backup that has stopped tasks would be an outage. */
+    private static Volume withRetry(Volume volume, String runId, boolean failed, Instant now) {
+        Optional<VolumeBackupRun> ending =
+                active(volume).filter(run -> run.getId().equals(runId) && run.getScheduled());
+        if (ending.isEmpty()) {
+            return volume;
+        }
+        VolumeBackupStatus.Builder status = volume.getBackup().toBuilder().clearFailedAttempts();
+        int attempts = volume.getBackup().getFailedAttempts() + 1;
+        BackupRetries.next(attempts, now, Times.instant(status.getNextRunAt()))
+                .filter(any -> failed && !ending.get().getStoppedTasks())
+                .ifPresent(retry -> status.setFailedAttempts(attempts).setNextRunAt(Times.timestamp(retry)));
+        return volume.toBuilder().setBackup(status).build();
+    }
+
     static SkepException cancelled() {
-        return SkepException.user("CANCELLED", "a user cancelled the operation", "");
+        return SkepException.user(CANCELLED, "a user cancelled the operation", "");
     }
 
     /** Writes a change to the volume, unless the volume was removed or the change has no effect. */

@@ -25,6 +25,7 @@ import org.skep.control.support.ControlErrors;
 import org.skep.control.support.ErrorValues;
 import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.DeletionRules;
+import org.skep.protocol.Ids;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Volume;
@@ -41,6 +42,7 @@ import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeBackupStep;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.protocol.volume.VolumeSnapshotList;
+import org.skep.rules.volume.BackupGroups;
 import org.skep.rules.volume.VolumeLease;
 import org.skep.store.Transaction;
 import org.skep.store.View;
@@ -116,27 +118,39 @@ public final class VolumeBackupOperations implements ControlMethods {
                     .setTarget(targetName(volume, requested.getTarget()))
                     .build();
             BackupPolicyValidator.check(tx, volume, policy);
-            VolumeBackupPolicy stored = volume.getSpec().getBackup();
-            if (!policy.getSwarmBackupId().isEmpty()) {
-                // The settings and their users must come from the same state.
-                policy = stored.toBuilder()
-                        .clearSchedule()
-                        .clearTimezone()
-                        .clearKeep()
-                        .setTarget(policy.getTarget())
-                        .setSwarmBackupId(policy.getSwarmBackupId())
-                        .build();
+            if (policy.getSwarmBackupId().isEmpty()) {
+                return queue(tx, volume, backupRun(tx, volume, policy, named));
             }
-            BackupSettingsWriter settings = new BackupSettingsWriter(tx);
-            return queue(
-                    tx,
-                    volume,
-                    VolumeBackupRun.newBuilder()
-                            .setBackup(DeletionRules.keepingRetention(stored, policy))
-                            .addAllUsers(settings.usersOfRun(volume, policy, named))
-                            .setOperator(settings.operator().orElse(""))
-                            .setRetentionConfirmed(settings.mayDeleteSnapshots()));
+            VolumeBackupRun run = queue(tx, volume, backupRun(tx, volume, ofSwarm(volume, policy), named));
+            new BackupGroups(tx)
+                    .of(volume).stream()
+                            .skip(1)
+                            .filter(other -> !other.getSpec().getBackup().getExclude())
+                            .forEach(other ->
+                                    queue(tx, other, backupRun(tx, other, ofSwarm(other, policy), named), run.getId()));
+            return run;
         });
+    }
+
+    /** The settings and their users must come from the same state. */
+    private static VolumeBackupPolicy ofSwarm(Volume volume, VolumeBackupPolicy requested) {
+        return volume.getSpec().getBackup().toBuilder()
+                .clearSchedule()
+                .clearTimezone()
+                .clearKeep()
+                .setTarget(requested.getTarget())
+                .setSwarmBackupId(requested.getSwarmBackupId())
+                .build();
+    }
+
+    private static VolumeBackupRun.Builder backupRun(
+            View view, Volume volume, VolumeBackupPolicy policy, List<BackupSetting> named) {
+        BackupSettingsWriter settings = new BackupSettingsWriter(view);
+        return VolumeBackupRun.newBuilder()
+                .setBackup(DeletionRules.keepingRetention(volume.getSpec().getBackup(), policy))
+                .addAllUsers(settings.usersOfRun(volume, policy, named))
+                .setOperator(settings.operator().orElse(""))
+                .setRetentionConfirmed(settings.mayDeleteSnapshots());
     }
 
     public VolumeBackupRun restore(String reference, SnapshotSelection requested) {
@@ -255,6 +269,10 @@ public final class VolumeBackupOperations implements ControlMethods {
     }
 
     private VolumeBackupRun queue(Transaction tx, Volume volume, VolumeBackupRun.Builder run) {
+        return queue(tx, volume, run, Ids.random());
+    }
+
+    private VolumeBackupRun queue(Transaction tx, Volume volume, VolumeBackupRun.Builder run, String runId) {
         new RestoreModeRules(tx).requireAllowed(run.build());
         BackupRuns.active(volume).ifPresent(active -> {
             throw SkepException.state(
@@ -263,7 +281,7 @@ public final class VolumeBackupOperations implements ControlMethods {
                     "try again when it has finished, or end it with \"volume cancel\"");
         });
         VolumeLease.requireIdle(volume);
-        Volume queued = BackupRuns.queue(volume, run, clock.instant());
+        Volume queued = BackupRuns.queue(volume, run.setId(runId), clock.instant());
         tx.update(queued);
         return queued.getBackup().getRuns(0);
     }

@@ -22,7 +22,8 @@ public final class BackupPolicyOptions {
     @Option(
             names = "--mode",
             paramLabel = "MODE",
-            description = "'live', or 'stop' to stop the volume's tasks during the backup (default live)")
+            description =
+                    "What happens to the volume's tasks: 'pause' briefly, 'stop' during the backup, or stay 'live' (default pause)")
     private String mode;
 
     @Option(
@@ -39,11 +40,19 @@ public final class BackupPolicyOptions {
             description = "Time limit of a backup (default 1h in mode stop, otherwise 24h)")
     private com.google.protobuf.Duration timeout;
 
+    @Recorded
+    @Option(
+            names = "--max-pause",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "Time limit of the pause (default 10s)")
+    private com.google.protobuf.Duration maxPause;
+
     @Mixin
     private RetentionOptions retention = new RetentionOptions();
 
     VolumeBackupSettings settings() {
         return new VolumeBackupSettings(
-                target, mode, before, timeout, /* verify= */ null, /* exclude= */ null, retention);
+                target, mode, before, timeout, maxPause, /* verify= */ null, /* exclude= */ null, retention);
     }
 }

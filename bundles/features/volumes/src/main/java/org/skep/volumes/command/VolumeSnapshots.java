@@ -21,6 +21,7 @@ import org.skep.control.access.Permission;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Times;
 import org.skep.protocol.value.HumanDurations;
+import org.skep.protocol.volume.Consistency;
 import org.skep.protocol.volume.SnapshotSelection;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.protocol.volume.VolumeSnapshotList;
@@ -65,16 +66,26 @@ public final class VolumeSnapshots implements ShellCommand {
                 Column.of("TIME", "Time", snapshot -> TableText.timestamp(Times.instant(snapshot.getTime()))),
                 Column.of("CREATED", "CreatedSince", snapshot -> HumanDurations.ago(snapshot.getTime(), now)),
                 Column.of("SERIES", "Series", DeletionRules::series),
+                Column.of("CONSISTENT", "Consistent", VolumeSnapshots::consistent),
                 Column.of(
                         "SWARM BACKUP", "SwarmBackup", snapshot -> snapshot.getSwarmBackupIdsCount() > 0 ? "yes" : ""));
         return Outcome.table(columns, snapshots, options);
+    }
+
+    private static String consistent(VolumeSnapshot snapshot) {
+        return switch (snapshot.getConsistency()) {
+            case CONSISTENT -> "yes";
+            case NOT_CONSISTENT -> "no";
+            case CONSISTENCY_UNKNOWN, UNRECOGNIZED -> "unknown";
+        };
     }
 
     /** Describes a snapshot for a prompt. */
     static String describe(VolumeSnapshot snapshot) {
         return DeletionRules.shortId(snapshot.getId()) + " ("
                 + HumanDurations.ago(snapshot.getTime(), Instant.now()).toLowerCase(Locale.ROOT) + ", series "
-                + DeletionRules.series(snapshot) + ")";
+                + DeletionRules.series(snapshot)
+                + (snapshot.getConsistency() == Consistency.NOT_CONSISTENT ? ", not consistent)" : ")");
     }
 
     /** Returns the snapshots in a repository, oldest first. */

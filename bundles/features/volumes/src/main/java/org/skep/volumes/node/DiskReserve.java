@@ -11,7 +11,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import org.skep.api.SkepException;
 
-/** The space that a restore test leaves free on the file system of a directory. */
+/** The space that a restore test or the local copy of a backup leaves free on the file system of a directory. */
 record DiskReserve(Path directory, long bytes, LongSupplier freeBytes) {
 
     /** A fast writer must not use up the reserve between two polls. */
@@ -32,7 +32,7 @@ record DiskReserve(Path directory, long bytes, LongSupplier freeBytes) {
         if (free - size < bytes) {
             throw SkepException.state(
                     "NO_SPACE",
-                    "the restore test " + (size > 0 ? "needs " + (size >> 20) + " MiB and " : "") + "must leave "
+                    "the copy " + (size > 0 ? "needs " + (size >> 20) + " MiB and " : "") + "must leave "
                             + (bytes >> 20) + " MiB free, but only " + (free >> 20) + " MiB are free in " + directory,
                     "free some space on that node");
         }
@@ -40,6 +40,12 @@ record DiskReserve(Path directory, long bytes, LongSupplier freeBytes) {
 
     /** Runs the work, and interrupts the work if a reserve is no longer free. Always waits until the work has ended. */
     static void guard(List<DiskReserve> reserves, Callable<?> work) throws IOException, InterruptedException {
+        guard(reserves, () -> {}, work);
+    }
+
+    /** @param check throws to interrupt the work */
+    static void guard(List<DiskReserve> reserves, Runnable check, Callable<?> work)
+            throws IOException, InterruptedException {
         FutureTask<?> result = new FutureTask<>(work);
         Semaphore ended = new Semaphore(0);
         Thread thread = new Thread(
@@ -47,11 +53,12 @@ record DiskReserve(Path directory, long bytes, LongSupplier freeBytes) {
                     result.run();
                     ended.release();
                 },
-                "skep-restore-test-work");
+                "skep-volume-copy");
         thread.start();
         try {
             while (!result.isDone()) {
                 reserves.forEach(reserve -> reserve.requireRoomFor(0));
+                check.run();
                 thread.join(POLL_MILLIS);
             }
             result.get();

@@ -12,6 +12,7 @@ import org.skep.agent.volume.StagingDirectory;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
 import org.skep.api.util.KeyedLock;
+import org.skep.protocol.Times;
 import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.VolumeBackupStep;
 import org.skep.protocol.volume.VolumeBackupStepResult;
@@ -28,6 +29,7 @@ final class VolumeBackupHandler {
     private final String program;
     private final Path cache;
     private final RestoreJournal journal;
+    private final TaskPauser pauser;
 
     /** A cancelled step may still be deleting its files when the next step of the volume arrives. */
     private final KeyedLock locksByVolume = new KeyedLock();
@@ -40,6 +42,7 @@ final class VolumeBackupHandler {
         this.program = program;
         this.cache = ResticRepository.cache(stateDir);
         this.journal = new RestoreJournal(stateDir);
+        this.pauser = new TaskPauser(stateDir);
     }
 
     VolumeBackupStepResult handle(VolumeDirectories directories, VolumeBackupStep step) throws InterruptedException {
@@ -77,29 +80,48 @@ final class VolumeBackupHandler {
                 directories.existing(volume);
                 repository.prepare();
             }
-            case SAVE -> {
-                Path directory = directories.existing(volume);
-                result.mergeFrom(repository.save(
-                        directory,
-                        new MarkerFile(directory).seriesForBackup(),
-                        step.getSwarmBackupId().isEmpty() ? List.of() : List.of(step.getSwarmBackupId()),
-                        step.getOperator()));
-            }
+            case COPY -> new BackupCopy(directories.existing(volume)).create();
+            case PAUSE ->
+                result.setPause(Times.duration(new ConsistentCopier(pauser, directories)
+                        .complete(step.getVolumesList(), Times.duration(step.getMaxPause()))));
+            case SAVE -> result.mergeFrom(save(directories.existing(volume), repository, step));
             case FORGET ->
                 result.setHeld(repository.forget(
                         step.getKeep(),
                         new MarkerFile(directories.existing(volume)).read().getSeries(),
                         step.getOperator(),
-                        step.getHoldsList()));
+                        step.getHoldsList(),
+                        step.getKeptSnapshotId()));
             case DELETE -> repository.delete(step.getSnapshotIdsList());
             case DOWNLOAD -> result.mergeFrom(download(directories, repository, volume, step.getSnapshot()));
             case INSTALL -> install(directories, volume, step.getSeries());
-            case CLEAN_UP ->
+            case CLEAN_UP -> {
                 StagingDirectory.forRestore(directories.existing(volume)).cleanUp();
+                new BackupCopy(directories.existing(volume)).delete();
+            }
             case UNRECOGNIZED ->
                 throw SkepException.state("OLDER_NODE", "this version lacks the requested step", "upgrade the node");
         }
         return result.build();
+    }
+
+    private static VolumeBackupStepResult save(Path directory, ResticRepository repository, VolumeBackupStep step)
+            throws IOException, InterruptedException {
+        BackupCopy copy = new BackupCopy(directory);
+        if (!step.getFromCopy()) {
+            // An incomplete copy may have used up the free space.
+            copy.delete();
+        }
+        try {
+            return repository.save(
+                    step.getFromCopy() ? copy.data() : directory,
+                    new MarkerFile(directory).seriesForBackup(),
+                    step.getSwarmBackupId().isEmpty() ? List.of() : List.of(step.getSwarmBackupId()),
+                    step.getOperator(),
+                    step.getConsistency());
+        } finally {
+            copy.delete();
+        }
     }
 
     private VolumeBackupStepResult download(
@@ -143,6 +165,9 @@ final class VolumeBackupHandler {
     }
 
     private static VolumeBackupStepResult fileProblem(VolumeBackupStep step, IOException cause) {
+        if (step.getAction() == VolumeBackupStep.Action.COPY || step.getAction() == VolumeBackupStep.Action.PAUSE) {
+            return problem("COPY_FAILED", "cannot make a local copy: " + IoReasons.of(cause), "");
+        }
         boolean backup =
                 step.getAction() == VolumeBackupStep.Action.SAVE || step.getAction() == VolumeBackupStep.Action.FORGET;
         return problem(

@@ -42,6 +42,7 @@ public final class VolumeRequests implements NodeRequestProvider {
     @Activate
     public VolumeRequests(@Reference NodeConfig config) {
         ResticRunner.endAbandonedProcesses(ResticRepository.cache(config.stateDir()));
+        new TaskPauser(config.stateDir()).resumeAbandonedTasks();
         backups = new VolumeBackupHandler(config.stateDir());
     }
 

@@ -9,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -67,7 +66,7 @@ final class VolumeTransferSession implements MessageSink<ToNode> {
 
     private VolumeTransferOutput run() throws InterruptedException {
         try {
-            Rsync.requireInstalled(Objects.requireNonNullElse(System.getenv("PATH"), ""));
+            Rsync.requireInstalled();
             switch (request.getStep()) {
                 case SEND -> send();
                 case RECEIVE -> receive();

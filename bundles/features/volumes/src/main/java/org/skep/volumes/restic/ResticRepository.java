@@ -14,11 +14,13 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Times;
+import org.skep.protocol.volume.Consistency;
 import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.SnapshotRetention;
 import org.skep.protocol.volume.StoredBackupTarget;
@@ -42,6 +44,12 @@ public final class ResticRepository {
     private static final String LACKS_TAG = "lacks-";
 
     private static final String OPERATOR_TAG = "operator-";
+    /**
+     * A snapshot records its consistency as an exclude pattern that matches no file. A tag would split the groups in
+     * which the retention counts the snapshots.
+     */
+    private static final Map<Consistency, String> CONSISTENCY_MARKS = Map.of(
+            Consistency.CONSISTENT, "/dev/null/consistent", Consistency.NOT_CONSISTENT, "/dev/null/not-consistent");
 
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(40);
 
@@ -99,6 +107,7 @@ public final class ResticRepository {
                                     .orElse(""))
                             .addAllSwarmBackupIds(tags(fields, SWARM_BACKUP_TAG).toList())
                             .setLacksVolumes(tags(fields, LACKS_TAG).anyMatch("volumes"::equals))
+                            .setConsistency(consistency(fields))
                             .setTime(Times.timestamp(
                                     OffsetDateTime.parse(fields.get("time")).toInstant()))
                             .build())
@@ -118,6 +127,14 @@ public final class ResticRepository {
             return Optional.empty();
         }
         throw unreachable(output.reason());
+    }
+
+    private static Consistency consistency(Map<String, String> snapshot) {
+        return CONSISTENCY_MARKS.entrySet().stream()
+                .filter(mark -> mark.getValue().equals(snapshot.get("excludes")))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(Consistency.CONSISTENCY_UNKNOWN);
     }
 
     private static Stream<String> tags(Map<String, String> snapshot, String prefix) {
@@ -167,42 +184,37 @@ public final class ResticRepository {
                 "try again when that restic process has finished; if its host was lost, the lock expires 30 minutes after the loss");
     }
 
-    public VolumeBackupStepResult save(Path directory, String series, List<String> swarmBackupIds, String operator)
+    public VolumeBackupStepResult save(
+            Path directory, String series, List<String> swarmBackupIds, String operator, Consistency consistency)
             throws InterruptedException {
-        return saveTagged(directory, series, swarmBackupIds, operatorTag(operator));
+        return saveTagged(directory, series, swarmBackupIds, operatorTag(operator), consistency);
     }
 
     /** Like {@link #save}, for the state of a swarm. */
     public VolumeBackupStepResult saveState(
-            Path directory, String series, List<String> swarmBackupIds, boolean lacksVolumes)
+            Path directory, String series, List<String> swarmBackupIds, boolean lacksVolumes, Consistency consistency)
             throws InterruptedException {
         return saveTagged(
                 directory,
                 series,
                 swarmBackupIds,
-                lacksVolumes ? Optional.of(LACKS_TAG + "volumes") : Optional.empty());
+                lacksVolumes ? Optional.of(LACKS_TAG + "volumes") : Optional.empty(),
+                consistency);
     }
 
     /** Saves the directory itself instead of its entries, so that its owner and mode are saved too. */
     private VolumeBackupStepResult saveTagged(
-            Path directory, String series, List<String> swarmBackupIds, Optional<String> tag)
+            Path directory, String series, List<String> swarmBackupIds, Optional<String> tag, Consistency consistency)
             throws InterruptedException {
         List<String> tags =
                 new ArrayList<>(List.of((swarmBackupIds.isEmpty() ? SERIES_TAG : SWARM_SERIES_TAG) + series));
         swarmBackupIds.forEach(id -> tags.add(SWARM_BACKUP_TAG + id));
         tag.ifPresent(tags::add);
         // The JSON output of restic 0.14 leaves out why a file could not be read.
-        Result result = run(
-                directory.getParent(),
-                NO_TIMEOUT,
-                List.of(
-                        "backup",
-                        "--host",
-                        HOST,
-                        "--tag",
-                        String.join(",", tags),
-                        "--",
-                        directory.getFileName().toString()));
+        List<String> arguments = new ArrayList<>(List.of("backup", "--host", HOST, "--tag", String.join(",", tags)));
+        Optional.ofNullable(CONSISTENCY_MARKS.get(consistency)).ifPresent(mark -> arguments.add("--exclude=" + mark));
+        arguments.addAll(List.of("--", directory.getFileName().toString()));
+        Result result = run(directory.getParent(), NO_TIMEOUT, arguments);
         ResticOutput output = result.output();
         Optional<String> id = output.savedSnapshot();
         if (id.isEmpty() || (result.status() != 0 && result.status() != STATUS_INCOMPLETE)) {
@@ -235,24 +247,25 @@ public final class ResticRepository {
      * each operator count separately, because an operator could otherwise displace all other snapshots.
      *
      * @param operator the only user whose snapshots may expire; empty for all snapshots
+     * @param keptId the start of the ID of a snapshot that does not expire, or empty
      * @return the number of expired snapshots that the holds have kept
      */
-    public int forget(SnapshotRetention keep, String series, String operator, List<SnapshotHold> holds)
+    public int forget(SnapshotRetention keep, String series, String operator, List<SnapshotHold> holds, String keptId)
             throws InterruptedException {
         String tags = SERIES_TAG
                 + series
                 + operatorTag(operator).map(tag -> "," + tag).orElse("");
-        return forgetTagged(keep, tags, "tags", holds, Set.of());
+        return forgetTagged(keep, tags, "tags", holds, id -> !keptId.isEmpty() && id.startsWith(keptId));
     }
 
     /** Like {@link #forget}, for the states of a swarm. Also keeps the snapshots with these IDs. */
     public void forgetSwarmBackups(SnapshotRetention keep, String series, List<SnapshotHold> holds, Set<String> keptIds)
             throws InterruptedException {
-        forgetTagged(keep, SWARM_SERIES_TAG + series, "host", holds, keptIds);
+        forgetTagged(keep, SWARM_SERIES_TAG + series, "host", holds, keptIds::contains);
     }
 
     private int forgetTagged(
-            SnapshotRetention keep, String tags, String groupBy, List<SnapshotHold> holds, Set<String> keptIds)
+            SnapshotRetention keep, String tags, String groupBy, List<SnapshotHold> holds, Predicate<String> isKept)
             throws InterruptedException {
         // By default restic also groups by path, which differs between nodes.
         List<String> arguments = new ArrayList<>(
@@ -271,15 +284,18 @@ public final class ResticRepository {
                 });
         List<String> expired = require(arguments).expiredSnapshots();
         List<VolumeSnapshot> all = expired.isEmpty() ? List.of() : snapshots().orElse(List.of());
-        List<String> deleted = expired.stream()
+        List<VolumeSnapshot> unneeded = expired.stream()
                 .map(id -> DeletionRules.findSnapshot(all, id))
-                .filter(snapshot -> !DeletionRules.isHeld(snapshot, holds) && !keptIds.contains(snapshot.getId()))
+                .filter(snapshot -> !isKept.test(snapshot.getId()))
+                .toList();
+        List<String> deleted = unneeded.stream()
+                .filter(snapshot -> !DeletionRules.isHeld(snapshot, holds))
                 .map(VolumeSnapshot::getId)
                 .toList();
         if (!deleted.isEmpty()) {
             forgetAndPrune(deleted);
         }
-        return expired.size() - deleted.size();
+        return unneeded.size() - deleted.size();
     }
 
     public void delete(List<String> ids) throws InterruptedException {

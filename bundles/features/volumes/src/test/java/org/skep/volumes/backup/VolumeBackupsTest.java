@@ -78,8 +78,12 @@ import org.skep.store.testing.ManualLoops;
 
 /** Tests the leader's side of backups and restores, with nodes that the test controls. */
 class VolumeBackupsTest {
-    private static final VolumeBackupPolicy LIVE =
-            VolumeBackupPolicy.newBuilder().setTarget("offsite").build();
+    private static final VolumeBackupPolicy LIVE = VolumeBackupPolicy.newBuilder()
+            .setTarget("offsite")
+            .setMode(VolumeBackupPolicy.Mode.LIVE)
+            .build();
+    private static final VolumeBackupPolicy DEFAULT =
+            LIVE.toBuilder().clearMode().build();
     private static final VolumeBackupPolicy STOP =
             LIVE.toBuilder().setMode(VolumeBackupPolicy.Mode.STOP).build();
 
@@ -347,7 +351,7 @@ class VolumeBackupsTest {
         leader.close(ComponentConstants.DEACTIVATION_REASON_BUNDLE_STOPPED);
 
         assertThat(volume().hasLock()).isFalse();
-        assertThat(volume().getBackup().getRuns(0).getProblem().getHint()).isEqualTo(BackupRunner.REPEAT_RESTORE);
+        assertThat(volume().getBackup().getRuns(0).getProblem().getHint()).isEqualTo(SnapshotProcedures.REPEAT_RESTORE);
         startLeader();
         assertThat(nodes.steps).filteredOn(step -> step.startsWith("INSTALL")).hasSize(1);
     }

@@ -21,6 +21,7 @@ import org.skep.agent.volume.RestoreJournal;
 import org.skep.agent.volume.StagingDirectory;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.runtime.ProcessTree;
 import org.skep.api.testing.Requires;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Volume;
@@ -42,6 +43,11 @@ class VolumeBackupHandlerTest {
             VolumeBackupStep.newBuilder().setVolume("data").setSourceVolume("data");
 
     private final VolumeDirectories directories = new VolumeDirectories() {
+        @Override
+        public List<ProcessTree> writers(List<String> volumes) {
+            return List.of();
+        }
+
         @Override
         public Path existing(String volume) {
             return data;

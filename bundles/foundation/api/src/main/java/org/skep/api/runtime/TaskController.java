@@ -138,6 +138,15 @@ public interface TaskController extends AutoCloseable {
                 "PROCESSES_UNSUPPORTED", "the runtime of this node cannot list the processes of tasks", "");
     }
 
+    /**
+     * Returns the task's processes, or empty if the task is not running. May block briefly.
+     *
+     * @throws org.skep.api.SkepException {@code PAUSE_UNSUPPORTED} if signals from this host cannot pause the task
+     */
+    default Optional<ProcessTree> processTree() throws InterruptedException {
+        throw SkepException.state("PAUSE_UNSUPPORTED", "the runtime of this node cannot pause tasks", "");
+    }
+
     /** Releases this controller without affecting the task, for example because the daemon is stopping. */
     @Override
     void close();

@@ -12,8 +12,10 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.value.GoDuration;
 import org.skep.protocol.value.HumanDurations;
 import org.skep.protocol.value.ShellWords;
+import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeLocation;
 
@@ -30,6 +32,7 @@ public record RecoveryAdvice(Volume volume, String serviceFlag) {
     /** Returns all options, the safest first. The text is stored with tasks, so it has no relative time. */
     public String all() {
         return Stream.of(
+                        automaticRestore(),
                         restore(time -> "from " + time.truncatedTo(ChronoUnit.SECONDS)),
                         useOtherCopy(),
                         Optional.of(startEmpty()))
@@ -70,6 +73,14 @@ public record RecoveryAdvice(Volume volume, String serviceFlag) {
                 .map(VolumeLocations::nodeName)
                 .map(node -> "to use the other data on node " + node + ", run \"volume update " + name() + serviceFlag
                         + " --use-node " + node + "\"");
+    }
+
+    /** Describes the policy {@code restore}; empty for other policies. */
+    private Optional<String> automaticRestore() {
+        return Optional.of("Skep restores a backup "
+                        + GoDuration.print(Times.duration(volume.getSpec().getRestoreAfter()))
+                        + " after the failure, unless \"volume data " + name() + "\" shows an obstacle")
+                .filter(any -> volume.getSpec().getRelocate() == RelocatePolicy.RESTORE);
     }
 
     public String startEmpty() {

@@ -83,7 +83,7 @@ final class DataRemedies {
             return Optional.of("to run all replicas with one copy, run " + advice.useNode());
         }
         String safest = VolumeLocations.isTracked(source.volume())
-                ? "to recover from the loss of the node, schedule backups for \"volume restore\""
+                ? "to recover from the loss of the node, schedule backups for \"volume restore\" or --relocate restore"
                 : "Skep moves and backs up only named volumes of the driver local";
         String blocks = row.getDrain() == DataRow.Result.BLOCKS && !source.isPath()
                 ? "\"node drain --dry-run\" shows what blocks a drain; "

@@ -1,5 +1,6 @@
 package org.skep.rules.volume;
 
+import org.skep.protocol.RecoveryPoints;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.PendingRestore;
@@ -16,7 +17,8 @@ public final class UnverifiedVolumes {
      * way, so none of its data may be deleted as a leftover.
      */
     public static Volume mark(Volume volume) {
-        Volume.Builder changed = volume.toBuilder().clearLock().clearMove();
+        Volume.Builder changed =
+                RecoveryPoints.clear(volume).toBuilder().clearLock().clearMove();
         if (volume.hasPendingRestore() && volume.getLocationsCount() == 0) {
             // The chosen node may have received newer data since.
             changed.getPendingRestoreBuilder().getSelectionBuilder().clearNode().clearOverwrite();

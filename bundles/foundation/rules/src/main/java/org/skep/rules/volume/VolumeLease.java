@@ -1,6 +1,7 @@
 package org.skep.rules.volume;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +50,7 @@ public final class VolumeLease implements AutoCloseable {
 
     private VolumeLease(Store store, List<String> volumeIds, String operation) {
         this.store = store;
-        this.volumeIds = List.copyOf(volumeIds);
+        this.volumeIds = new ArrayList<>(volumeIds);
         this.operation = operation;
     }
 
@@ -102,7 +103,13 @@ public final class VolumeLease implements AutoCloseable {
      * @throws SkepException {@code VOLUME_LOCK_LOST} if the lock has expired; nothing is written
      */
     public void update(UnaryOperator<Volume> change) throws InterruptedException {
+        update(view -> {}, change);
+    }
+
+    /** @param check reads the state in the same transaction, and throws to prevent the change */
+    public void update(Consumer<View> check, UnaryOperator<Volume> change) throws InterruptedException {
         store.update(tx -> {
+            check.accept(tx);
             for (String volumeId : volumeIds) {
                 Volume volume = held(tx, volumeId).orElseThrow(this::lost);
                 tx.update(change.apply(volume.toBuilder()
@@ -181,8 +188,14 @@ public final class VolumeLease implements AutoCloseable {
 
     /** Makes a last change to the volumes that are still locked, and releases them in the same transaction. */
     public void release(UnaryOperator<Volume> change) throws InterruptedException {
+        release(List.copyOf(volumeIds), change);
+    }
+
+    /** Releases only some volumes. The lease continues for the other volumes. */
+    public void release(List<String> releasedIds, UnaryOperator<Volume> change) throws InterruptedException {
+        volumeIds.removeAll(releasedIds);
         store.update(tx -> {
-            volumeIds.forEach(volumeId -> held(tx, volumeId)
+            releasedIds.forEach(volumeId -> held(tx, volumeId)
                     .ifPresent(volume -> tx.update(
                             change.apply(volume).toBuilder().clearLock().build())));
             return null;

@@ -49,7 +49,12 @@ final class VolumeExtensionKeys {
                     "mode",
                     ScalarParser.oneOf(VolumeBackupPolicy.Mode.class),
                     (policy, mode) -> policy.setMode(mode),
-                    "`live` (default) or `stop`."),
+                    "`pause` (default), `stop` or `live`."),
+            SchemaKey.of(
+                    "max-pause",
+                    ScalarParser.DURATION,
+                    (policy, limit) -> policy.setMaxPause(limit),
+                    "Time limit of the pause. Default: `10s`."),
             new SchemaKey<VolumeBackupPolicy.Builder>(
                     "before",
                     CommandParser.INSTANCE,
@@ -77,7 +82,12 @@ final class VolumeExtensionKeys {
                     "relocate",
                     ScalarParser.oneOf(RelocatePolicy.class, Set.of(RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED)),
                     (volume, policy) -> volume.setRelocate(policy),
-                    "`copy`, `wait` or `empty`. See [Volumes](../guides/volumes.md)."),
+                    "`copy`, `wait`, `restore` or `empty`. See [Volumes](../guides/volumes.md)."),
+            SchemaKey.of(
+                    "restore-after",
+                    ScalarParser.DURATION,
+                    (volume, delay) -> volume.setRestoreAfter(delay),
+                    "How long the node must be down before the policy `restore` applies. Default: `5m`."),
             SchemaKey.withPath("backup", BACKUP, VolumeExtensionKeys::setBackup, ""));
 
     private VolumeExtensionKeys() {}

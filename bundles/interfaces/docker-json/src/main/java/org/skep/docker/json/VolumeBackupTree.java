@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.BackupTarget;
+import org.skep.protocol.volume.Consistency;
+import org.skep.protocol.volume.Failover;
 import org.skep.protocol.volume.SnapshotRetention;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRun;
@@ -49,6 +51,7 @@ public final class VolumeBackupTree {
                 .some("Verify", List.copyOf(policy.getVerifyList()))
                 .put("Exclude", policy.getExclude())
                 .has(policy.hasTimeout(), "Timeout", policy.getTimeout(), Tree::nanos)
+                .has(policy.hasMaxPause(), "MaxPause", policy.getMaxPause(), Tree::nanos)
                 .put(
                         "Keep",
                         new Tree()
@@ -75,6 +78,13 @@ public final class VolumeBackupTree {
                 .some("Snapshot", run.getSnapshotId())
                 .some("Series", run.getSeries())
                 .some("Size", run.getSizeBytes())
+                .has(
+                        run.getConsistency() != Consistency.CONSISTENCY_UNKNOWN,
+                        "Consistent",
+                        run.getConsistency(),
+                        Consistency.CONSISTENT::equals)
+                .has(run.hasPause(), "Pause", run.getPause(), Tree::nanos)
+                .has(run.hasFailover(), "LostNode", run.getFailover(), Failover::getHostname)
                 .some("Error", run.getProblem().getMessage())
                 .some("Warnings", List.copyOf(run.getWarningsList()))
                 .build();

@@ -49,6 +49,9 @@ public final class VolumeTree {
         if (!relocate.isEmpty()) {
             status.put("Relocate", relocate);
         }
+        if (volume.getSpec().hasRestoreAfter()) {
+            status.put("RestoreAfter", Tree.nanos(volume.getSpec().getRestoreAfter()));
+        }
         if (volume.getLocationsCount() > 0) {
             status.put(
                     "Nodes",

@@ -3,6 +3,8 @@ package org.skep.control.status;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.skep.protocol.Times;
+import org.skep.protocol.value.GoDuration;
 import org.skep.protocol.volume.DataRow;
 import org.skep.protocol.volume.DataRow.Result;
 
@@ -80,7 +82,7 @@ public record DataRowText(DataRow row) {
         return "service " + service() + " uses " + summary() + (remedy().isEmpty() ? "" : ": " + remedy());
     }
 
-    /** Returns whether a task can wait, block a drain, start empty or have a second writer. */
+    /** Returns whether a task can wait, block a drain, lose data or have a second writer. */
     public boolean hasRisk() {
         return Stream.of(row.getUpdate(), row.getDrain(), row.getFailure())
                 .anyMatch(result -> result != Result.KEEPS && result != Result.MOVES);
@@ -91,7 +93,7 @@ public record DataRowText(DataRow row) {
         return row.getUpdate() == Result.WAITS || row.getUpdate() == Result.TWO_WRITERS;
     }
 
-    private static String describe(Result result) {
+    private String describe(Result result) {
         return switch (result) {
             case KEEPS -> "keeps data";
             case MOVES -> "moves";
@@ -99,6 +101,9 @@ public record DataRowText(DataRow row) {
             case BLOCKS -> "blocks";
             case STARTS_EMPTY -> "starts empty";
             case TWO_WRITERS -> "two writers";
+            case RESTORES ->
+                "restores after " + GoDuration.print(Times.duration(row.getRestoreAfter())) + " and loses "
+                        + GoDuration.print(Times.duration(row.getLoss()));
             case UNRECOGNIZED -> "unknown";
         };
     }

@@ -26,17 +26,18 @@ public final class BackupRepository {
                 VolumeBackupStepResult.newBuilder().setSnapshotId(step.getSnapshot());
         switch (step.getAction()) {
             case LIST -> ofVolume.map(Snapshot::listed).forEach(result::addSnapshots);
-            case PREPARE -> attachments.volumes().directory(name);
+            case PREPARE, COPY, PAUSE -> attachments.volumes().directory(name);
             case SAVE -> {
                 result.setSnapshotId("%08x".formatted(++saved).repeat(8))
                         .setSeries(host.marker(name).seriesForBackup());
                 VolumeSnapshot listed = VolumeSnapshot.newBuilder()
                         .setId(result.getSnapshotId())
                         .setSeries(result.getSeries())
+                        .setConsistency(step.getConsistency())
                         .build();
                 snapshots.add(new Snapshot(name, listed, host.volumes.open(name)));
             }
-            case FORGET -> expire(host, name, step.getKeep().getLast());
+            case FORGET -> expire(host, name, step.getKeep().getLast(), step.getKeptSnapshotId());
             case DOWNLOAD -> {
                 host.volumes.open(name);
                 ofVolume.filter(snapshot -> snapshot.listed().getId().equals(step.getSnapshot()))
@@ -57,14 +58,16 @@ public final class BackupRepository {
         return result.build();
     }
 
-    private void expire(Host host, String name, int keepLast) throws IOException, InterruptedException {
+    private void expire(Host host, String name, int keepLast, String keptId) throws IOException, InterruptedException {
         String series = host.marker(name).read().getSeries();
         List<Snapshot> own = snapshots.stream()
                 .filter(snapshot -> snapshot.listed().getSeries().equals(series))
                 .toList();
         for (Snapshot expired : own.subList(0, Math.max(0, own.size() - keepLast))) {
-            snapshots.remove(expired);
-            host.dataObserver.expired(expired.data(), host.volumes.open(name));
+            if (!expired.listed().getId().equals(keptId)) {
+                snapshots.remove(expired);
+                host.dataObserver.expired(expired.data(), host.volumes.open(name));
+            }
         }
     }
 }

@@ -77,6 +77,7 @@ import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
 import org.skep.testkit.FakeNodeQueries;
 import org.skep.volumes.backup.BackupReconciler;
+import org.skep.volumes.backup.FailoverReconciler;
 import org.skep.volumes.backup.VolumeBackupOperations;
 import org.skep.volumes.move.MoveController;
 import org.skep.volumes.move.VolumeMoveOperations;
@@ -171,6 +172,7 @@ public final class SimulatedManager implements AutoCloseable {
         start(new ReleaseReconciler(store, stacks, loops));
         start(new MoveController(store, loops, requests), ComponentConstants.DEACTIVATION_REASON_REFERENCE);
         start(new BackupReconciler(store, loops, requests), ComponentConstants.DEACTIVATION_REASON_REFERENCE);
+        start(new FailoverReconciler(store, loops));
         start(new NetworkReaper(store, loops));
         start(new PluginUpdateController(store, loops));
         run("reboot", new RebootController(control.store(), queries, List.of(this::diagnose)));

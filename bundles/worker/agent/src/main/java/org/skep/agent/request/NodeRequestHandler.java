@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.skep.agent.support.DriverRegistry;
 import org.skep.agent.support.InterruptibleWork;
 import org.skep.agent.task.ControllerHandle;
@@ -32,6 +33,7 @@ public final class NodeRequestHandler {
 
     private final ExecutorService blockingExecutor;
     private final Function<String, TaskManager> tasks;
+    private final Supplier<List<TaskManager>> allTasks;
 
     private final NetworkProbe networkProbe;
     private final ImagePullHandler images;
@@ -45,6 +47,7 @@ public final class NodeRequestHandler {
     public NodeRequestHandler(
             ExecutorService blockingExecutor,
             Function<String, TaskManager> tasks,
+            Supplier<List<TaskManager>> allTasks,
             NetworkProbe networkProbe,
             DriverRegistry drivers,
             TaskAttachments attachments,
@@ -53,6 +56,7 @@ public final class NodeRequestHandler {
             List<NodeRequestProvider> providers) {
         this.blockingExecutor = blockingExecutor;
         this.tasks = tasks;
+        this.allTasks = allTasks;
 
         this.networkProbe = networkProbe;
         this.images = new ImagePullHandler(drivers);
@@ -116,7 +120,7 @@ public final class NodeRequestHandler {
 
     private void delegate(ReachRequest request, WorkerSession session) {
         for (NodeRequestProvider provider : providers) {
-            if (provider.start(request, session, VolumeDirectories.of(attachments), blockingExecutor)) {
+            if (provider.start(request, session, VolumeDirectories.of(attachments, allTasks.get()), blockingExecutor)) {
                 return;
             }
         }

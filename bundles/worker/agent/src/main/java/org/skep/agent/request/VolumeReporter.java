@@ -89,7 +89,7 @@ public record VolumeReporter(TaskAttachments attachments) {
     }
 
     /** Java reports only the length of a file, which includes the holes that a move preserves. */
-    private static OptionalLong diskUsage(Path directory) throws InterruptedException {
+    public static OptionalLong diskUsage(Path directory) throws InterruptedException {
         ProcessBuilder command =
                 new ProcessBuilder("du", "-sk", directory.toString()).redirectError(ProcessBuilder.Redirect.DISCARD);
         try (HelperProcess du = new HelperProcess(command)) {

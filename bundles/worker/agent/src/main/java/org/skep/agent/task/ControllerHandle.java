@@ -13,6 +13,7 @@ import org.skep.api.runtime.LogOptions;
 import org.skep.api.runtime.LogSink;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.api.runtime.ProcessTable;
+import org.skep.api.runtime.ProcessTree;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskExit;
@@ -152,6 +153,15 @@ public final class ControllerHandle {
      */
     public ProcessTable processes(String options) throws InterruptedException {
         return controller().processes(options);
+    }
+
+    /**
+     * May block.
+     *
+     * @throws RuntimeException if the driver is missing or fails
+     */
+    public Optional<ProcessTree> processTree() throws InterruptedException {
+        return controller().processTree();
     }
 
     Optional<TaskRuntimeStatus> status() {

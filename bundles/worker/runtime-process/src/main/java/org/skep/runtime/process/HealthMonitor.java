@@ -82,6 +82,10 @@ final class HealthMonitor {
         return healthy;
     }
 
+    Duration timeout() {
+        return orDefault(check.timeout(), DEFAULT_TIMEOUT);
+    }
+
     synchronized void close() {
         closed = true;
     }
@@ -108,7 +112,7 @@ final class HealthMonitor {
         }
         try {
             Process process = checkLauncher.apply(command);
-            Duration timeout = orDefault(check.timeout(), DEFAULT_TIMEOUT);
+            Duration timeout = timeout();
             process.onExit().orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).whenComplete((ended, failure) -> {
                 if (failure == null) {
                     onResult(ended.exitValue() == 0, "exit " + ended.exitValue());

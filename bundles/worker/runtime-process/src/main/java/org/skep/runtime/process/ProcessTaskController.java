@@ -19,6 +19,7 @@ import org.skep.api.runtime.ExecSink;
 import org.skep.api.runtime.LogFollower;
 import org.skep.api.runtime.LogOptions;
 import org.skep.api.runtime.LogSink;
+import org.skep.api.runtime.ProcessTree;
 import org.skep.api.runtime.PublishedPort;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskDescription;
@@ -263,6 +264,20 @@ final class ProcessTaskController implements TaskController {
                                 process.pid(),
                                 context.cgroups().measure(task.id()),
                                 task.limits().limitMemoryBytes()));
+    }
+
+    @Override
+    public Optional<ProcessTree> processTree() {
+        try {
+            return directory
+                    .startedProcesses()
+                    .map(TaskDirectory.StartedProcesses::supervisor)
+                    .filter(ProcessIdentity::isAlive)
+                    .map(supervisor ->
+                            new ProcessTree(supervisor.pid(), currentMonitor().map(HealthMonitor::timeout)));
+        } catch (IOException e) {
+            throw ioFailure(e);
+        }
     }
 
     @Override

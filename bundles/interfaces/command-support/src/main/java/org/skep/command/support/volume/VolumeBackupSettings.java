@@ -22,12 +22,14 @@ public record VolumeBackupSettings(
         String mode,
         String before,
         com.google.protobuf.Duration timeout,
+        com.google.protobuf.Duration maxPause,
         String verify,
         Boolean exclude,
         RetentionOptions retention) {
 
     public boolean isSet() {
-        return Stream.<Object>of(target, mode, before, timeout, verify, exclude).anyMatch(Objects::nonNull)
+        return Stream.<Object>of(target, mode, before, timeout, maxPause, verify, exclude)
+                        .anyMatch(Objects::nonNull)
                 || retention.isSet();
     }
 
@@ -65,7 +67,7 @@ public record VolumeBackupSettings(
             session.err()
                     .println("These settings remain for backups of the swarm: "
                             + remaining.getAllFields().keySet().stream()
-                                    .map(field -> "--backup-" + field.getName())
+                                    .map(field -> "--backup-" + field.getName().replace('_', '-'))
                                     .collect(Collectors.joining(", "))
                             + ". Change them with \"volume update\".");
         }
@@ -90,6 +92,7 @@ public record VolumeBackupSettings(
         ifSet(verify, value -> policy.clearVerify().addAllVerify(shellCommand(value)));
         ifSet(exclude, value -> policy.setExclude(value));
         ifSet(timeout, value -> policy.setTimeout(value));
+        ifSet(maxPause, value -> policy.setMaxPause(value));
         retention.applyTo(policy);
         return policy.build();
     }
@@ -102,9 +105,11 @@ public record VolumeBackupSettings(
 
     private static VolumeBackupPolicy.Mode parseMode(String text) {
         return switch (text) {
+            case "pause" -> VolumeBackupPolicy.Mode.PAUSE;
             case "live" -> VolumeBackupPolicy.Mode.LIVE;
             case "stop" -> VolumeBackupPolicy.Mode.STOP;
-            default -> throw SkepException.user("INVALID_ARGUMENT", "invalid backup mode " + text, "use live or stop");
+            default ->
+                throw SkepException.user("INVALID_ARGUMENT", "invalid backup mode " + text, "use pause, stop or live");
         };
     }
 

@@ -81,12 +81,8 @@ public final class EnableOperations implements ControlMethods {
                 .filter(plugin ->
                         plugin.name().equals(reference) || plugin.bundle().equals(reference))
                 .findFirst()
-                .or(() -> all.stream()
-                        .filter(plugin ->
-                                !reference.isEmpty() && plugin.state().getId().startsWith(reference))
-                        .findFirst()
-                        .map(any -> PluginValidator.find(
-                                view.cluster().orElseThrow().getPluginsList(), reference))
+                .or(() -> PluginValidator.findIfPresent(
+                                view.cluster().orElseThrow().getPluginsList(), reference)
                         .map(installed -> find(all, view, installed.getBundle())))
                 .orElseThrow(() -> SkepException.state(
                         ErrorCodes.NOT_FOUND,

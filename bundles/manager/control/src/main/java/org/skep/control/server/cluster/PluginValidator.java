@@ -1,6 +1,7 @@
 package org.skep.control.server.cluster;
 
 import java.util.List;
+import java.util.Optional;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.validation.NameValidator;
@@ -60,16 +61,21 @@ public final class PluginValidator {
 
     /** @param reference a name, an ID, or a unique prefix of an ID */
     public static SwarmPlugin find(List<SwarmPlugin> installed, String reference) {
+        return findIfPresent(installed, reference)
+                .orElseGet(() -> ReferenceResolver.unique("plugin", reference, List.<SwarmPlugin>of()));
+    }
+
+    /** Like {@link #find}, but fails only for an ambiguous prefix. */
+    public static Optional<SwarmPlugin> findIfPresent(List<SwarmPlugin> installed, String reference) {
         return installed.stream()
                 .filter(plugin ->
                         plugin.getName().equals(reference) || plugin.getId().equals(reference))
                 .findFirst()
-                .orElseGet(() -> ReferenceResolver.unique(
-                        "plugin",
-                        reference,
-                        installed.stream()
+                .or(() -> Optional.of(installed.stream()
                                 .filter(plugin ->
                                         !reference.isEmpty() && plugin.getId().startsWith(reference))
-                                .toList()));
+                                .toList())
+                        .filter(matches -> !matches.isEmpty())
+                        .map(matches -> ReferenceResolver.unique("plugin", reference, matches)));
     }
 }

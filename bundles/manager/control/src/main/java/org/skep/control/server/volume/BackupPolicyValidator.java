@@ -6,6 +6,7 @@ import org.skep.api.SkepException;
 import org.skep.control.schedule.CronSchedule;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Names;
+import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.SnapshotRetention;
@@ -15,6 +16,8 @@ import org.skep.store.View;
 /** Validates the backup settings of a volume. */
 public final class BackupPolicyValidator {
     private static final Duration MAX_TIMEOUT = Duration.ofDays(7);
+    private static final Duration MIN_PAUSE = Duration.ofMillis(1);
+    private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
     private static final int MAX_POLICY_BYTES = 8 * 1024;
 
     private BackupPolicyValidator() {}
@@ -49,6 +52,10 @@ public final class BackupPolicyValidator {
         long timeoutSeconds = policy.getTimeout().getSeconds();
         if (policy.hasTimeout() && (timeoutSeconds < 1 || timeoutSeconds > MAX_TIMEOUT.toSeconds())) {
             throw invalid("the backup timeout must be between 1s and " + MAX_TIMEOUT.toHours() + "h", "");
+        }
+        Duration pause = Times.duration(policy.getMaxPause());
+        if (policy.hasMaxPause() && (pause.compareTo(MIN_PAUSE) < 0 || pause.compareTo(MAX_PAUSE) > 0)) {
+            throw invalid("the pause limit must be between 1ms and " + MAX_PAUSE.toMinutes() + "m", "");
         }
         checkRetention(policy.getKeep());
     }

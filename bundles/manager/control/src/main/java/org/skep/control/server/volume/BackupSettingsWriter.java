@@ -94,6 +94,7 @@ public final class BackupSettingsWriter {
                         .clearMode()
                         .clearBefore()
                         .clearTimeout()
+                        .clearMaxPause()
                         .clearExclude()
                         .clearVerify()
                         .mergeFrom(declared)
@@ -165,11 +166,12 @@ public final class BackupSettingsWriter {
         if (ofOthers.stream()
                 .anyMatch(setting -> setting != BackupSetting.BACKUP_SETTING_KEEP
                         && !value(setting, stored).equals(value(setting, next)))) {
-            return Optional.of("change or remove another user's mode stop or command in a volume's backups");
+            return Optional.of("change or remove another user's mode or command in a volume's backups");
         }
-        return Optional.of("change the timeout of a schedule, or of another user's backups")
-                .filter(any ->
-                        (hasRules || !ofOthers.isEmpty()) && !next.getTimeout().equals(stored.getTimeout()));
+        return Optional.of("change the timeout or the pause limit of a schedule, or of another user's backups")
+                .filter(any -> (hasRules || !ofOthers.isEmpty())
+                        && !(next.getTimeout().equals(stored.getTimeout())
+                                && next.getMaxPause().equals(stored.getMaxPause())));
     }
 
     private Volume write(

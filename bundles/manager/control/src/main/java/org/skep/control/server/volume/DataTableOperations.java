@@ -1,13 +1,18 @@
 package org.skep.control.server.volume;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.skep.api.SkepException;
 import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
@@ -16,26 +21,34 @@ import org.skep.control.support.ControlErrors;
 import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Names;
 import org.skep.protocol.Service;
+import org.skep.protocol.Times;
+import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.DataRowList;
 import org.skep.protocol.control.ListDataRowsRequest;
 import org.skep.protocol.volume.DataRow;
-import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.rules.Dependents;
 import org.skep.rules.placement.DataTable;
 import org.skep.store.View;
 
-/** Serves the {@link DataTable} of the services that the caller may see, and adds the backup of each row. */
+/** Serves the {@link DataTable} of the services that the caller may see, and adds the backup and the policy {@code restore}. */
 @Component
 public final class DataTableOperations implements ControlMethods {
 
     private final ManagerStore store;
+    private final InstantSource clock;
     private final List<SwarmBackupSchedules> schedules = new CopyOnWriteArrayList<>();
 
     @Activate
     public DataTableOperations(@Reference ManagerStore store) {
+        this(store, InstantSource.system());
+    }
+
+    public DataTableOperations(ManagerStore store, InstantSource clock) {
         this.store = store;
+        this.clock = clock;
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -59,7 +72,9 @@ public final class DataTableOperations implements ControlMethods {
         View view = store.unfilteredView();
         List<Service> services = select(StackView.of(view, ManagerStore.callerScope(view)), request);
         return DataTable.of(view, store.broker(), services).stream()
-                .map(row -> row.toBuilder().setBackup(backup(view, row)).build())
+                .map(row -> savedVolume(view, row)
+                        .map(volume -> withBackups(view, volume, row))
+                        .orElse(row))
                 .toList();
     }
 
@@ -82,28 +97,58 @@ public final class DataTableOperations implements ControlMethods {
     }
 
     /** No backup saves a volume that has separate data on several nodes. */
-    private DataRow.Backup backup(View view, DataRow row) {
+    private static Optional<Volume> savedVolume(View view, DataRow row) {
         return view.volumes()
                 .named(row.getSource())
                 .filter(volume -> row.getType() == DataRow.Type.VOLUME
                         && VolumeLocations.isTracked(volume)
-                        && VolumeLocations.current(volume).size() <= 1)
-                .map(volume -> schedule(view, volume.getSpec().getBackup()))
-                .orElse(DataRow.Backup.NO_SCHEDULE);
+                        && VolumeLocations.current(volume).size() <= 1);
     }
 
-    private DataRow.Backup schedule(View view, VolumeBackupPolicy policy) {
-        if (!policy.getSchedule().isEmpty() && targetExists(view, policy.getTarget())) {
-            return DataRow.Backup.VOLUME_SCHEDULE;
+    private DataRow withBackups(View view, Volume volume, DataRow row) {
+        DataRow.Builder changed = row.toBuilder();
+        BackupSchedules all = new BackupSchedules(view, schedules);
+        if (all.all(volume).findAny().isPresent()) {
+            changed.setBackup(
+                    all.own(volume).findAny().isPresent()
+                            ? DataRow.Backup.VOLUME_SCHEDULE
+                            : DataRow.Backup.SWARM_SCHEDULE);
         }
-        boolean isIncluded = !policy.getExclude()
-                && schedules.stream()
-                        .flatMap(service -> service.targets().stream())
-                        .anyMatch(target -> targetExists(view, target));
-        return isIncluded ? DataRow.Backup.SWARM_SCHEDULE : DataRow.Backup.NO_SCHEDULE;
+        Optional<FailoverRules.Group> group = FailoverRules.group(view, volume);
+        Optional<Duration> delay = group.flatMap(FailoverRules.Group::delay);
+        if (row.getFailure() != DataRow.Result.WAITS || delay.isEmpty() && !FailoverRules.hasPolicy(volume)) {
+            return changed.build();
+        }
+        // The other remedies name the policy's alternatives.
+        String remedy = row.getUpdate() == DataRow.Result.KEEPS && row.getDrain() == DataRow.Result.MOVES
+                ? ""
+                : row.getRemedy();
+        FailoverRules rules = new FailoverRules(view, schedules);
+        try {
+            Instant saved = rules.predict(volume, clock.instant()).time();
+            Duration loss = Duration.between(
+                    saved, rules.failureTime(group.orElseThrow().source().getNodeId(), clock.instant()));
+            changed.setFailure(DataRow.Result.RESTORES)
+                    .setRestoreAfter(Times.duration(delay.orElseThrow()))
+                    .setLoss(Times.duration(Duration.ofSeconds(Math.max(0, loss.toSeconds()))));
+            return changed.setRemedy(join(row.getUpdate() == DataRow.Result.WAITS ? lastFailure(volume) : "", remedy))
+                    .build();
+        } catch (SkepException e) {
+            return changed.setRemedy(join("the policy restore cannot apply now: " + e.line(), remedy))
+                    .build();
+        }
     }
 
-    private static boolean targetExists(View view, String target) {
-        return view.secrets().named(BackupTargets.secretName(target)).isPresent();
+    private static String lastFailure(Volume volume) {
+        return volume.getBackup().getRunsList().stream()
+                .filter(run -> run.hasFailover() && run.hasFinishedAt())
+                .findFirst()
+                .filter(VolumeBackupRun::hasProblem)
+                .map(run -> "the last restore failed: " + run.getProblem().getMessage())
+                .orElse("");
+    }
+
+    private static String join(String first, String second) {
+        return first.isEmpty() || second.isEmpty() ? first + second : first + "; " + second;
     }
 }

@@ -1,9 +1,10 @@
 package org.skep.control.server.volume;
 
 import java.util.List;
+import org.skep.protocol.volume.VolumeBackupPolicy;
 
 /** The OSGi service of the feature that runs scheduled backups of the whole swarm. */
 public interface SwarmBackupSchedules {
-    /** Returns the names of the backup targets that have a schedule, for any calling user. */
-    List<String> targets();
+    /** Returns the target, the expression and the time zone of each schedule, for any calling user. */
+    List<VolumeBackupPolicy> schedules();
 }

@@ -58,7 +58,7 @@ public record VolumeMoveValidator(View view) {
         }
     }
 
-    private static void requireAvailable(Node node) {
+    public static void requireAvailable(Node node) {
         requireReady(node);
         if (node.getSpec().getAvailability() != NodeSpec.Availability.ACTIVE) {
             throw refused(

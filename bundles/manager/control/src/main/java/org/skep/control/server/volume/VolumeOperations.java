@@ -4,10 +4,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Volumes;
@@ -59,6 +61,9 @@ public final class VolumeOperations implements ControlMethods {
 
     private final ManagerStore store;
     private final ManagerDriverRegistry drivers;
+
+    @Reference(policy = ReferencePolicy.DYNAMIC)
+    private final List<SwarmBackupSchedules> schedules = new CopyOnWriteArrayList<>();
 
     @Activate
     public VolumeOperations(@Reference ManagerStore store, @Reference ManagerDriverRegistry drivers) {
@@ -127,8 +132,19 @@ public final class VolumeOperations implements ControlMethods {
 
     public Volume create(VolumeSpec spec) {
         Volume volume = prepare(spec).toBuilder().setId(ProposedId.orRandom()).build();
-        Volume stored = store.update(tx -> add(tx, volume));
+        Volume stored = store.update(tx -> {
+            Volume added = add(tx, volume);
+            requireRestorable(added, spec);
+            return added;
+        });
         return store.localView().volumes().get(stored.getId()).orElse(stored);
+    }
+
+    /** Checks the backups of a volume if the request sets the policy {@code restore}. */
+    public void requireRestorable(Volume volume, VolumeSpec requested) {
+        if (requested.getRelocate() == RelocatePolicy.RESTORE) {
+            RelocateSettings.requireRestorable(volume, new BackupSchedules(store.localView(), schedules));
+        }
     }
 
     /** Validates a specification outside a transaction, and returns the volume to store. */
@@ -152,42 +168,33 @@ public final class VolumeOperations implements ControlMethods {
     public static Volume add(Transaction tx, Volume volume) {
         return tx.volumes()
                 .named(Names.of(volume))
-                .map(existing -> applyPolicy(
-                        tx,
-                        requireSame(existing, volume.getSpec()),
-                        volume.getSpec().getRelocate()))
+                .map(existing -> applyPolicy(tx, requireSame(existing, volume.getSpec()), volume.getSpec()))
                 .orElseGet(() -> {
-                    Volume created = withDefaultPolicy(volume);
+                    Volume created = RelocateSettings.apply(withDefaultPolicy(volume), volume.getSpec());
                     tx.create(created);
                     return created;
                 });
     }
 
-    private static Volume applyPolicy(Transaction tx, Volume volume, RelocatePolicy policy) {
-        if (policy == RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED
-                || policy == volume.getSpec().getRelocate()) {
-            return volume;
+    private static Volume applyPolicy(Transaction tx, Volume volume, VolumeSpec requested) {
+        Volume changed = RelocateSettings.apply(volume, requested);
+        if (!changed.equals(volume)) {
+            tx.update(changed);
         }
-        Volume changed = withPolicy(volume, policy);
-        tx.update(changed);
         return changed;
     }
 
     private static Volume withDefaultPolicy(Volume volume) {
         return VolumeLocations.isTracked(volume)
                         && volume.getSpec().getRelocate() == RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED
-                ? withPolicy(volume, RelocatePolicy.COPY)
+                ? volume.toBuilder()
+                        .setSpec(volume.getSpec().toBuilder().setRelocate(RelocatePolicy.COPY))
+                        .build()
                 : volume;
     }
 
-    private static Volume withPolicy(Volume volume, RelocatePolicy policy) {
-        return volume.toBuilder()
-                .setSpec(volume.getSpec().toBuilder().setRelocate(policy))
-                .build();
-    }
-
     public Volume update(UpdateVolumeRequest request) {
-        return new VolumeUpdater(store).update(request);
+        return new VolumeUpdater(store, schedules).update(request);
     }
 
     /**

@@ -2,6 +2,7 @@ package org.skep.control.server.volume;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.skep.control.server.node.NodeOperations;
 import org.skep.protocol.Node;
@@ -22,10 +23,15 @@ public final class VolumeRestart {
 
     /** Waits for mounts, images and dependencies. Call this before the tasks stop. */
     public static void prepare(Store store, Volume volume, Node node, VolumeNodes nodes) throws InterruptedException {
+        prepare(store, view -> workingTasks(view, volume), node, nodes);
+    }
+
+    /** Like {@link #prepare(Store, Volume, Node, VolumeNodes)}, for any tasks. */
+    public static void prepare(Store store, Function<View, List<Task>> tasks, Node node, VolumeNodes nodes)
+            throws InterruptedException {
         Supplier<Replacement> replacement = () -> {
             View view = store.view();
-            return new VolumeReplacement(
-                    view, workingTasks(view, volume), NodeOperations.findByNameOrId(view, node.getId()));
+            return new VolumeReplacement(view, tasks.apply(view), NodeOperations.findByNameOrId(view, node.getId()));
         };
         try (ReplacementCheck check = new ReplacementCheck(nodes.broker())) {
             requireNotBlocked(nodes.await(

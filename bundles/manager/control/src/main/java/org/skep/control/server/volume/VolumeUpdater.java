@@ -1,5 +1,6 @@
 package org.skep.control.server.volume;
 
+import java.util.List;
 import java.util.Optional;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
@@ -14,6 +15,7 @@ import org.skep.protocol.Node;
 import org.skep.protocol.Service;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.RelocatePolicy;
@@ -26,23 +28,25 @@ import org.skep.rules.volume.VolumeUse;
 import org.skep.store.View;
 
 /** Applies {@code volume update} to a volume or a host path. */
-record VolumeUpdater(ManagerStore store) {
+record VolumeUpdater(ManagerStore store, List<SwarmBackupSchedules> schedules) {
     Volume update(UpdateVolumeRequest request) {
         Volume volume = find(store.view(), request.getReference());
-        boolean hasPolicy = request.getRelocate() != RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED;
+
         if (!VolumeLocations.hasEngineDriver(volume)
                 && !volume.hasHostPath()
                 && !new Sources(store.view()).hasLocalData(volume.getSpec().getDriver(), Optional.of(volume))) {
             VolumeMoveValidator.requireTracked(volume);
         }
         if (request.getRelocate() == RelocatePolicy.UNRECOGNIZED) {
-            throw ControlErrors.notSupported("this relocation policy", "copy, wait or empty");
+            throw ControlErrors.notSupported("this relocation policy", "copy, wait, restore or empty");
         }
         if (request.getRelocate() == RelocatePolicy.COPY
                 && !volume.hasHostPath()
                 && !VolumeLocations.hasEngineDriver(volume)) {
             VolumeMoveValidator.requireTracked(volume);
         }
+        // Refuse the policy before --use-node has an effect.
+        withPolicy(store.unfilteredView(), volume, request);
         Optional<Service> service = findService(store.view(), volume, request);
         if (request.hasUseNode()) {
             useNode(volume, service, NodeOperations.findByNameOrId(store.view(), request.getUseNode()));
@@ -54,17 +58,28 @@ record VolumeUpdater(ManagerStore store) {
                 nested.requireNoTasks(tx);
                 nested.markUnconfirmed(tx);
             }
-            Volume.Builder changed =
-                    (request.getStartEmpty() ? new RecordChange(tx, service).startEmpty(stored) : stored).toBuilder();
-            if (hasPolicy) {
-                changed.getSpecBuilder().setRelocate(request.getRelocate());
-            }
-            if (!changed.build().equals(stored)) {
-                tx.update(changed.build());
+            Volume changed = withPolicy(
+                    store.localView(),
+                    request.getStartEmpty() ? new RecordChange(tx, service).startEmpty(stored) : stored,
+                    request);
+            if (!changed.equals(stored)) {
+                tx.update(changed);
             }
             return null;
         });
         return find(store.view(), Names.of(volume));
+    }
+
+    private Volume withPolicy(View view, Volume volume, UpdateVolumeRequest request) {
+        VolumeSpec.Builder requested = VolumeSpec.newBuilder().setRelocate(request.getRelocate());
+        if (request.hasRestoreAfter()) {
+            requested.setRestoreAfter(request.getRestoreAfter());
+        }
+        Volume changed = RelocateSettings.apply(volume, requested.build());
+        if (request.getRelocate() == RelocatePolicy.RESTORE) {
+            RelocateSettings.requireRestorable(changed, new BackupSchedules(view, schedules));
+        }
+        return changed;
     }
 
     /** A volume with {@code o=bind} stands for its host path. */

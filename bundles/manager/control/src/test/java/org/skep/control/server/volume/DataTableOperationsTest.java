@@ -16,9 +16,14 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.control.ListDataRowsRequest;
 import org.skep.protocol.volume.DataRow;
+import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.store.Kind;
 
 class DataTableOperationsTest {
+    private static final VolumeBackupPolicy DAILY = VolumeBackupPolicy.newBuilder()
+            .setTarget("disk")
+            .setSchedule("@daily")
+            .build();
     private final ManagerFixture manager = ManagerFixture.leading();
     private final DataTableOperations table = new DataTableOperations(manager.access);
 
@@ -81,7 +86,7 @@ class DataTableOperationsTest {
     @Test
     void reportsTheScheduleThatSavesTheVolume() {
         assertThat(backupAfter(volume -> {})).isEqualTo(DataRow.Backup.NO_SCHEDULE);
-        table.bind(() -> List.of("disk"));
+        table.bind(() -> List.of(DAILY));
         assertThat(backupAfter(volume -> {})).isEqualTo(DataRow.Backup.SWARM_SCHEDULE);
         assertThat(backupAfter(volume -> volume.getSpecBuilder()
                         .getBackupBuilder()
@@ -95,7 +100,7 @@ class DataTableOperationsTest {
 
     @Test
     void scheduleOfARemovedTargetSavesNothing() {
-        table.bind(() -> List.of("disk"));
+        table.bind(() -> List.of(DAILY));
         manager.store.write(tx -> tx.delete(Kind.SECRET, "target"));
 
         assertThat(backupAfter(volume -> {})).isEqualTo(DataRow.Backup.NO_SCHEDULE);
@@ -103,7 +108,7 @@ class DataTableOperationsTest {
 
     @Test
     void separateCopiesHaveNoBackup() {
-        table.bind(() -> List.of("disk"));
+        table.bind(() -> List.of(DAILY));
 
         assertThat(backupAfter(volume -> List.of("a", "b")
                         .forEach(id -> volume.addLocationsBuilder().setNodeId(id))))

@@ -19,6 +19,7 @@ import org.skep.runtime.docker.client.EngineErrors;
 record ContainerSnapshot(JsonNode inspected) {
 
     private static final int SIGKILL_EXIT_CODE = 137;
+    private static final Duration DEFAULT_HEALTH_TIMEOUT = Duration.ofSeconds(30);
 
     /** The host IPs that mean all addresses. */
     private static final Set<String> WILDCARD_ADDRESSES = Set.of("", "0.0.0.0", "::");
@@ -130,6 +131,13 @@ record ContainerSnapshot(JsonNode inspected) {
     /** The engine's health status, or empty for a container without a health check. */
     String health() {
         return state().at("/Health/Status").asText("");
+    }
+
+    /** Includes the health check of the image. */
+    Optional<Duration> healthTimeout() {
+        long nanos = inspected.at("/Config/Healthcheck/Timeout").asLong();
+        return Optional.of(nanos == 0 ? DEFAULT_HEALTH_TIMEOUT : Duration.ofNanos(nanos))
+                .filter(any -> !health().isEmpty());
     }
 
     String lastHealthCheckOutput() {

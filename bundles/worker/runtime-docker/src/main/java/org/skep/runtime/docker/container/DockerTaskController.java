@@ -35,6 +35,7 @@ import org.skep.api.runtime.LogOptions;
 import org.skep.api.runtime.LogSink;
 import org.skep.api.runtime.NetworkConnection;
 import org.skep.api.runtime.ProcessTable;
+import org.skep.api.runtime.ProcessTree;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskDescription;
@@ -564,6 +565,11 @@ public final class DockerTaskController implements TaskController {
     @Override
     public ProcessTable processes(String options) throws InterruptedException {
         return sessions.processes(options);
+    }
+
+    @Override
+    public Optional<ProcessTree> processTree() {
+        return id().flatMap(this::find).flatMap(ContainerProcesses::of);
     }
 
     @Override
