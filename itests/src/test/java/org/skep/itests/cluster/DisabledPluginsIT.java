@@ -72,6 +72,8 @@ class DisabledPluginsIT {
         swarm.skep("bundle stop " + SCRATCH);
         assertFails("plugin disable scratch", "its users are unknown");
         swarm.skep("bundle start " + SCRATCH);
+        assertThat(manager.skep("plugin enable git").err())
+                .contains("nothing has changed", "bundle start org.skep.git");
         assertThat(swarm.skep("plugin inspect -f {{.UsedBy}} jobs")).contains("service nightly");
         swarm.skep("plugin disable dashboard");
         swarm.skep("overview");

@@ -26,10 +26,12 @@ import org.skep.api.SkepException;
 import org.skep.api.alert.Condition;
 import org.skep.api.stack.StackUser;
 import org.skep.api.swarm.Controller;
+import org.skep.api.swarm.PluginUsage;
 import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.TaskInfo;
 import org.skep.api.webhook.WebhookHandler;
+import org.skep.testkit.TestService;
 import org.skep.testkit.TestSwarm;
 
 class SyncControllerTest {
@@ -61,6 +63,16 @@ class SyncControllerTest {
 
     private void pollOften() {
         swarm.advance(INTERVAL.multipliedBy(5));
+    }
+
+    @Test
+    void stackWithABuiltImageUsesTheBuilds() {
+        GitUsage usage = new GitUsage(swarm.swarm());
+        assertThat(usage.uses()).extracting(PluginUsage.Use::bundle).containsExactly("org.skep.git");
+
+        swarm.deployStack(
+                STACK, "c2", TestService.replicated(GitFixture.SERVICE, 1).image("skep.internal/web:1"));
+        assertThat(usage.uses()).extracting(PluginUsage.Use::bundle).contains("org.skep.builds");
     }
 
     @Test

@@ -18,6 +18,9 @@ public interface PluginCatalog {
     /** Returns whether the bundle is started, and none of its components has failed. */
     boolean isRunning(String bundle);
 
-    /** Returns the symbolic names of the bundles that need a package or a service that only this bundle provides. */
+    /**
+     * Returns the symbolic names of the bundles that cannot work while this bundle is stopped: those that need a package or
+     * a service that only this bundle provides. {@link SwarmBundles#dependents} concerns a removal.
+     */
     Set<String> dependents(String bundle);
 }

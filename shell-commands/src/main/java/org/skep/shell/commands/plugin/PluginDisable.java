@@ -33,6 +33,6 @@ public final class PluginDisable implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        return options.apply(control, false);
+        return options.apply(control, false, session);
     }
 }

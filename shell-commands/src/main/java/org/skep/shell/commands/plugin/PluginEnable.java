@@ -33,6 +33,6 @@ public final class PluginEnable implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        return options.apply(control, true);
+        return options.apply(control, true, session);
     }
 }

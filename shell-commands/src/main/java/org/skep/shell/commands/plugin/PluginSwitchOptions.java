@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
 import org.skep.api.command.TimeoutOption;
 import org.skep.command.support.progress.WaitLoop;
 import org.skep.control.Control;
@@ -52,12 +53,18 @@ public final class PluginSwitchOptions {
         }
     }
 
-    Outcome apply(Control control, boolean enabled) throws InterruptedException {
+    Outcome apply(Control control, boolean enabled, Session session) throws InterruptedException {
         EnablePluginsRequest request = EnablePluginsRequest.newBuilder()
                 .addAllReferences(references)
                 .setEnabled(enabled)
                 .build();
         PluginStateList change = control.leader().call(leader -> leader.enablePlugins(request));
+        change.getPluginsList().stream()
+                .filter(before -> enabled && before.getState() != PluginState.State.DISABLED)
+                .forEach(before -> session.err()
+                        .println("WARNING! Plugin " + before.getName()
+                                + " was not disabled, so nothing has changed. To undo \"bundle stop\", run \"bundle start "
+                                + before.getBundle() + "\" on that node."));
         if (!detach.isSet()) {
             List<Delay> delays = WaitLoop.every(POLL_INTERVAL, () -> delays(control, change))
                     .timeout(timeout.value().orElse(DEFAULT_TIMEOUT))

@@ -27,6 +27,7 @@ import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.plugin.DisabledPlugin;
 import org.skep.protocol.plugin.PluginUpdateStatus;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.protocol.upgrade.Upgrade;
@@ -93,6 +94,21 @@ class AssignmentsTest extends LocalSessionFixture {
         create("t1", "n1", task -> task);
         assertThat(worker.assignments).hasSize(3);
         assertThat(worker.lastAssignments().hasPlugins()).isFalse();
+    }
+
+    @Test
+    void doesNotSendADisabledPluginToANodeThatWouldStartIt() {
+        FakeWorker worker = worker("n1");
+        store.write(tx -> tx.update(tx.cluster().orElseThrow().toBuilder()
+                .addPlugins(SwarmPlugin.newBuilder().setId("p1").setBundle("on"))
+                .addPlugins(SwarmPlugin.newBuilder().setId("p2").setBundle("off"))
+                .addDisabledPlugins(DisabledPlugin.newBuilder().setBundle("off"))
+                .build()));
+        loops.settle();
+
+        assertThat(worker.lastAssignments().getPlugins().getPluginsList())
+                .extracting(SwarmPlugin::getBundle)
+                .containsExactly("on");
     }
 
     @Test

@@ -24,7 +24,7 @@ import org.skep.protocol.session.SessionMetadata;
 
 /**
  * Sends heartbeats to the manager during a session, at the interval that {@link HeartbeatInterval} derives from the manager's
- * heartbeat period. All heartbeats share one streaming call.  Thread-safe.
+ * heartbeat period. All heartbeats share one streaming call. Thread-safe.
  */
 final class HeartbeatSender {
 

@@ -19,7 +19,7 @@ import org.skep.protocol.volume.VolumeLocation;
 /** Lists the copies of volumes for a prompt. */
 public record VolumeCopies(Control control) {
 
-    /** Returns the volumes with the copies that exist now.  */
+    /** Returns the volumes with the copies that exist now. */
     public List<Volume> find(List<Volume> volumes, boolean onlyUnused) {
         if (volumes.isEmpty()) {
             return volumes;

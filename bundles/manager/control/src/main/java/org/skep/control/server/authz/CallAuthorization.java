@@ -38,7 +38,7 @@ public record CallAuthorization(CallerIdentity caller, MethodDescriptor<?, ?> me
     public static final Metadata.Key<CallerIdentity> HEADER =
             Metadata.Key.of("skep-caller-bin", ProtoUtils.metadataMarshaller(CallerIdentity.getDefaultInstance()));
 
-    /** Marks the calls of {@link Principal#DAEMON}.  */
+    /** Marks the calls of {@link Principal#DAEMON}. */
     public static final Metadata.Key<String> DAEMON_HEADER =
             Metadata.Key.of("skep-daemon", Metadata.ASCII_STRING_MARSHALLER);
 
