@@ -225,7 +225,7 @@ public final class SimulatedAgents implements NodeRequestBroker {
                         step.getKeep().getLast(),
                         step.getHoldsList()));
             case DELETE -> delete(step.getSnapshotIdsList());
-            case PREPARE, CLEAN_UP -> {}
+            case PREPARE, COPY, PAUSE, CLEAN_UP -> {}
             default -> throw new AssertionError("unexpected step " + step.getAction());
         }
         return result.build();

@@ -74,6 +74,7 @@ import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.volume.StoredBackupTarget;
+import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.rules.volume.VolumeUse;
 import org.skep.scheduler.Scheduler;
 import org.skep.stacks.BackupOperations;
@@ -160,7 +161,16 @@ public final class SimulatedSwarm implements AutoCloseable {
         for (Volume volume : new DataInventory(view()).included()) {
             String name = Names.of(volume);
             String snapshot = agents.save(VolumeLocations.current(volume).get(0).getNodeId(), name, "run");
-            SavedVolume saved = new SavedVolume(TARGET, volume.getId(), name, "run", snapshot, "", now(), 100, false);
+            SavedVolume saved = new SavedVolume(
+                    TARGET,
+                    volume.getId(),
+                    name,
+                    "run",
+                    snapshot,
+                    "",
+                    now(),
+                    100,
+                    volume.getSpec().getBackup().getMode() == VolumeBackupPolicy.Mode.LIVE);
             plugin.update(tx -> tx.put(SavedVolume.TYPE, saved.key(), saved));
         }
         plugin.update(tx -> tx.put(SavedState.TYPE, TARGET, new SavedState(TARGET, "/backups", now(), 0)));

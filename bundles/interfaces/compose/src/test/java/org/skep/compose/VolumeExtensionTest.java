@@ -63,7 +63,7 @@ class VolumeExtensionTest {
             value = {
                 "{x-skep: {backup: {schedule: 0 3 * * *}}} | there is no target",
                 "{x-skep: {backup: {keep: {last: 1}}}} | there is no target",
-                "{x-skep: {backup: {target: t, mode: cold}}} | is not one of live, stop",
+                "{x-skep: {backup: {target: t, mode: cold}}} | is not one of pause, stop, live",
                 "{x-skep: {relocate: never}} | is not one of copy, wait, empty",
                 "{x-skep: {backups: {target: t}}} | has no key"
             })

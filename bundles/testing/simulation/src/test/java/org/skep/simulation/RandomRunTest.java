@@ -30,13 +30,13 @@ class RandomRunTest {
 
     /** The Control methods, Compose keys and controllers that no run generates, as patterns, each with its reason. */
     private static final Map<String, String> EXCLUDED = Map.ofEntries(
-            Map.entry("SetVolumeBackupPolicy|RemoveVolume", "see VolumeDataModelTest"),
+            Map.entry("SetVolumeBackupPolicy|RemoveVolume|x-skep.restore-after", "see VolumeDataModelTest"),
             Map.entry(
                     "RestoreObjects(InParts)?|ForgetVolumeSnapshots|RemoveSecret|(Restore|ExistingData|StartedServices|Sync)Controller",
                     "see ReleaseModelTest"),
             Map.entry("deploy.update_config.max_failure_ratio", "the key permits failures; see UpdateInvariantsTest"),
             Map.entry(
-                    "(Create|Update|Remove)BackupTarget|(Verify|Cancel)VolumeBackup|(Job|Inspection)Controller|x-skep.backup.(before|verify|exclude|timeout|keep.*ly)",
+                    "(Create|Update|Remove)BackupTarget|(Verify|Cancel)VolumeBackup|(Job|Inspection)Controller|x-skep.backup.(before|verify|exclude|timeout|max-pause|keep.*ly)",
                     "the feature requires restic, or a backup that takes time"),
             Map.entry(
                     "AcmeController|x-skep.image.*|x-skep.update.(canary-weight|max-error-rate)",

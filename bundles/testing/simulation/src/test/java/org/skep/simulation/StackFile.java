@@ -85,7 +85,7 @@ final class StackFile {
                 volumes.put(name + ".x-skep.backup.target", "offsite");
                 volumes.put(name + ".x-skep.backup.schedule", "'*/2 * * * *'");
                 volumes.put(name + ".x-skep.backup.keep.last", "2");
-                volumes.put(name + ".x-skep.backup.mode", "live");
+                volumes.put(name + ".x-skep.backup.mode", "pause");
             }
             volumes.keySet().forEach(key -> usedKeys.add(key.substring(key.indexOf('.') + 1)));
             return;

@@ -26,6 +26,7 @@ class VolumeDataModelTest {
                         "backup",
                         "retention",
                         "restore",
+                        "failover",
                         "start-empty",
                         "use-node",
                         "volume rm",

@@ -44,7 +44,7 @@ final class VolumeRun implements DataObserver {
 
     private VolumeRun(World world, Dice dice) {
         this.world = world;
-        policy = dice.oneOf("copy", "copy", "empty", "wait");
+        policy = dice.oneOf("copy", "copy", "empty", "wait", "restore", "restore");
         if (dice.random().nextBoolean()) {
             SimulatedVolumes migrated = world.hosts.get(0).volumes;
             migrated.write(VOLUME, migrated.open(VOLUME).with("migrated"));
@@ -81,6 +81,7 @@ final class VolumeRun implements DataObserver {
         world.time.advance(5);
         requestsUntilFault = 0;
         world.time.advance(15);
+        volume().filter(volume -> volume.getBackup().hasFailover()).ifPresent(any -> succeeded.add("failover"));
 
         lost.removeAll(named);
         lost.removeAll(storedWrites());
@@ -111,7 +112,7 @@ final class VolumeRun implements DataObserver {
             case 3 -> command("scale", "service scale -d db=" + dice.between(0, 1));
             case 4 -> {
                 command("drain", "node drain " + host.name);
-                return policy.equals("copy");
+                return List.of("copy", "restore").contains(policy);
             }
             case 5, 6 -> world.hosts.forEach(each -> world.run("node update --availability active " + each.name));
             case 7, 8 -> {
@@ -121,7 +122,8 @@ final class VolumeRun implements DataObserver {
             case 9 -> {
                 command(
                         "backup",
-                        "volume backup -d data --target offsite --keep-last 1 --mode " + dice.oneOf("live", "stop"));
+                        "volume backup -d data --target offsite --keep-last 1 --mode "
+                                + dice.oneOf("pause", "stop", "live"));
                 return true;
             }
             case 10, 11 -> {
@@ -157,8 +159,8 @@ final class VolumeRun implements DataObserver {
                 world.services().isEmpty()
                         ? "service create -d --no-resolve-image --name db --mount source=data,target=/data db:good"
                         : "service scale -d db=1");
-        world.run("volume update data --relocate " + policy);
         world.run("backup schedule --volume data --target offsite '* * * * *' --keep-last " + STORED_KEEP_LAST);
+        world.run("volume update data --relocate " + policy + (policy.equals("restore") ? " --restore-after 10s" : ""));
     }
 
     /** The task may start on the chosen content before the command returns. */

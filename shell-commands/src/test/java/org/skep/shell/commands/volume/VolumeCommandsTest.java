@@ -137,7 +137,7 @@ class VolumeCommandsTest {
                 .extracting(UpdateVolumeRequest::getRelocate)
                 .containsExactly(RelocatePolicy.WAIT);
         assertThatThrownBy(() -> CommandRunner.run(new VolumeUpdate(control), session, "data", "--relocate", "maybe"))
-                .hasMessageContaining("maybe is not copy, wait or empty");
+                .hasMessageContaining("maybe is not copy, wait, restore or empty");
         assertThatThrownBy(() -> CommandRunner.run(
                         new VolumeUpdate(control), session, "data", "--start-empty", "--use-node", "a"))
                 .hasMessageContaining("conflicts");

@@ -28,6 +28,8 @@ import org.skep.control.testing.StubControl;
 import org.skep.protocol.Mount;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.volume.StoredBackupTarget;
+import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.protocol.volume.VolumeBackupRequest;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.volumes.backup.BackupTargetOperations;
 
@@ -115,9 +117,15 @@ class LossReportTest {
                 .setTarget("/srv");
         swarm.deploy(db);
         backUp();
+        assertThat(line("volume rows").health()).isEqualTo(Cell.State.GOOD);
 
+        swarm.volumeBackups.setPolicy(VolumeBackupRequest.newBuilder()
+                .setReference("rows")
+                .setPolicy(VolumeBackupPolicy.newBuilder().setMode(VolumeBackupPolicy.Mode.LIVE))
+                .build());
+        backUp();
         assertThat(line("volume rows").health()).isEqualTo(Cell.State.BAD);
-        assertThat(line("volume rows").details()).contains("looks like a database");
+        assertThat(line("volume rows").details()).contains("not consistent", "looks like a database");
         assertThat(swarm.lossReport().lines())
                 .contains(new Line("bind mount /srv", Cell.State.IDLE, "Not covered", "used by service db"));
     }

@@ -74,6 +74,21 @@ class JobControllerTest {
     }
 
     @Test
+    void failedBackupIsRetriedWithABackoffUntilTheNextDueTime() throws InterruptedException {
+        schedule(BACKUP);
+        swarm.start(controller);
+        problem = "the target is unreachable";
+        while (runs.size() < 6) {
+            swarm.advance(Duration.ofSeconds(30));
+        }
+
+        assertThat(runs)
+                .extracting(run ->
+                        Duration.between(runs.get(0).queuedAt(), run.queuedAt()).toMinutes())
+                .containsExactly(0L, 1L, 5L, 21L, 60L, 61L);
+    }
+
+    @Test
     void missedRunsAreOverdueAndRunOnce() throws InterruptedException {
         schedule(BACKUP);
         schedule(new BackupJob(BackupJob.Kind.VERIFY, "offsite"));

@@ -314,7 +314,9 @@ public final class BackupReconciler implements Reconciler {
                         volume -> volume.getBackup().getRuns(0).getId(), LinkedHashMap::new, Collectors.toList()));
         for (List<Volume> group : queued.values()) {
             if (group.stream().allMatch(volume -> VolumeLease.isIdle(volume) && !awaitsReconnect(volume))
-                    && (!group.get(0).getBackup().getRuns(0).getScheduled() || running < MAX_CONCURRENT_RUNS)
+                    && (!group.get(0).getBackup().getRuns(0).getScheduled()
+                            || running < MAX_CONCURRENT_RUNS
+                            || isOnLostNode(group.get(0)))
                     && startRun(group)) {
                 running += group.size();
             }
@@ -326,6 +328,13 @@ public final class BackupReconciler implements Reconciler {
                 .getOrDefault(run.getId(), loop.now())
                 .plus(VolumeBackupSummary.stallTime(run))
                 .isBefore(loop.now());
+    }
+
+    /** Such a backup fails at once. While it was queued, it would delay an automatic restore. */
+    private boolean isOnLostNode(Volume volume) {
+        return VolumeLocations.current(volume).stream()
+                .flatMap(location -> store.view().nodes().get(location.getNodeId()).stream())
+                .noneMatch(BackupNodes::isReady);
     }
 
     /** After a leader change, a repeated run waits until its nodes have reconnected or are down. */

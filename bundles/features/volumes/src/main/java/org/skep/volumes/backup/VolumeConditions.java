@@ -128,8 +128,7 @@ public final class VolumeConditions implements ConditionSource {
             return Optional.of(warning(
                     "volume-restore-unavailable",
                     volume,
-                    "The policy restore cannot apply to volume " + Names.of(volume) + "; see \"volume data "
-                            + Names.of(volume) + "\"",
+                    "The policy restore cannot apply to volume " + Names.of(volume) + "; see \"volume data\"",
                     UNAVAILABLE_DELAY));
         }
     }

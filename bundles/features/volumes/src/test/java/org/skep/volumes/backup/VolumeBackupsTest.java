@@ -7,6 +7,7 @@ import static org.skep.control.server.ManagerFixture.assertRefused;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.osgi.service.component.ComponentConstants;
 import org.skep.api.SkepException;
+import org.skep.api.alert.Condition;
 import org.skep.control.Stacks;
 import org.skep.control.server.ManagerFixture;
 import org.skep.control.server.volume.BackupTargets;
@@ -55,6 +57,7 @@ import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.BackupSetting;
 import org.skep.protocol.volume.BackupTarget;
 import org.skep.protocol.volume.BackupTargetChanges;
+import org.skep.protocol.volume.Consistency;
 import org.skep.protocol.volume.CreateBackupTargetRequest;
 import org.skep.protocol.volume.SnapshotDeletion;
 import org.skep.protocol.volume.SnapshotRetention;
@@ -104,6 +107,7 @@ class VolumeBackupsTest {
         volatile VolumeVerification verification;
         volatile VolumeData found = VolumeData.getDefaultInstance();
         volatile Action failingStep = Action.UNRECOGNIZED;
+        volatile String failure = "BACKUP_FAILED";
         volatile Action hangingStep = Action.UNRECOGNIZED;
 
         @Override
@@ -139,12 +143,14 @@ class VolumeBackupsTest {
                 return new Inbox<>();
             }
             Action action = request.getVolumeBackup().getAction();
-            steps.add(action + (volume().getLock().getStopsTasks() ? " stopped" : ""));
+            steps.add(action
+                    + (request.getVolumeBackup().getFromCopy() ? " copy" : "")
+                    + (volume().getLock().getStopsTasks() ? " stopped" : ""));
             VolumeBackupStepResult.Builder result = VolumeBackupStepResult.newBuilder()
                     .setSnapshotId("abc")
                     .addSnapshots(VolumeSnapshot.newBuilder().setId("abc"));
             if (action == failingStep) {
-                result.getProblemBuilder().setCode("BACKUP_FAILED").setMessage("disk full");
+                result.getProblemBuilder().setCode(failure).setMessage("disk full");
             }
             if (action == hangingStep) {
                 hanging.complete(null);
@@ -285,6 +291,92 @@ class VolumeBackupsTest {
         assertThat(awaitResult().getProblem().getMessage()).isEqualTo("node alpha: disk full");
         assertThat(String.join("+", nodes.steps)).isEqualTo(steps);
         assertThat(volume().getBackup().hasLastBackup()).isFalse();
+    }
+
+    @Test
+    void defaultBackupUploadsACopyAfterThePause() throws InterruptedException {
+        backups.backUp("data", DEFAULT);
+
+        assertThat(awaitResult().getConsistency()).isEqualTo(Consistency.CONSISTENT);
+        assertThat(nodes.steps).containsExactly("PREPARE", "COPY", "PAUSE", "SAVE copy");
+        assertThat(volume().getBackup().getRestoreNodeIdsList()).isEmpty();
+        assertThat(alerts()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"COPY, NO_SPACE", "PAUSE, PAUSE_TOO_LONG"})
+    void savesTheLiveFilesWithAnAlertIfNoCopyIsPossible(Action step, String code) throws InterruptedException {
+        nodes.failingStep = step;
+        nodes.failure = code;
+        backups.backUp("data", DEFAULT);
+
+        assertThat(awaitResult().getConsistency()).isEqualTo(Consistency.NOT_CONSISTENT);
+        assertThat(nodes.steps).endsWith(step.name(), "SAVE");
+        assertThat(volume().getBackup().getRecoveryPointsList()).isEmpty();
+        assertThat(alerts()).containsExactly("backup-not-consistent");
+
+        setPolicy(LIVE);
+        assertThat(alerts()).isEmpty();
+    }
+
+    @Test
+    void olderNodeSavesTheLiveFiles() throws InterruptedException {
+        Node.Builder node = manager.store.view().nodes().get("n1").orElseThrow().toBuilder();
+        node.getDescriptionBuilder().setFeatureLevel(FeatureLevel.PAUSED_BACKUPS - 1);
+        manager.store.write(tx -> tx.update(node.build()));
+        backups.backUp("data", DEFAULT);
+
+        assertThat(awaitResult().getWarnings(0)).contains("not consistent", "upgrade the node");
+        assertThat(nodes.steps).containsExactly("PREPARE", "SAVE");
+    }
+
+    @Test
+    void swarmBackupPausesOnceForTheVolumesOfATask() throws InterruptedException {
+        Volume.Builder log = volume().toBuilder().setId("v2");
+        log.getSpecBuilder().getAnnotationsBuilder().setName("log");
+        ServiceSpec.Builder spec = ManagerFixture.spec("db").toBuilder();
+        List.of("data", "log").forEach(name -> spec.getTaskBuilder()
+                .getContainerBuilder()
+                .addMountsBuilder()
+                .setType(Mount.Type.VOLUME)
+                .setSource(name)
+                .setTarget("/" + name));
+        manager.store.write(tx -> {
+            tx.create(log.build());
+            tx.create(Service.newBuilder().setId("s1").setSpec(spec).build());
+        });
+        backups.backUp("data", OF_SWARM);
+
+        awaitResult();
+        assertThat(nodes.steps)
+                .containsExactly("PREPARE", "PREPARE", "COPY", "COPY", "PAUSE", "SAVE copy", "SAVE copy");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PAUSE, PREPARE, 1+4+16+64+256", "STOP, PREPARE, 1+4+16+64+256", "STOP, SAVE, ''"})
+    void failedScheduledBackupIsRetriedUnlessItHasStoppedTasks(
+            VolumeBackupPolicy.Mode mode, Action failing, String minutes) throws InterruptedException {
+        nodes.failingStep = failing;
+        setPolicy(LIVE.toBuilder().setMode(mode).setSchedule("@weekly").build());
+        loops.settle();
+        List<String> delays = new ArrayList<>();
+        do {
+            loops.advance(untilNextRun());
+            assertThat(awaitResult().getState()).isEqualTo(State.FAILED);
+            loops.settle();
+        } while (untilNextRun().toDays() == 0
+                && delays.add(Long.toString(untilNextRun().toMinutes())));
+
+        assertThat(String.join("+", delays)).isEqualTo(minutes);
+    }
+
+    private Duration untilNextRun() {
+        return Duration.between(loops.now(), Times.instant(volume().getBackup().getNextRunAt()));
+    }
+
+    private List<String> alerts() {
+        return new VolumeConditions(manager.store::view, loops.clock())
+                .conditions().stream().map(Condition::type).toList();
     }
 
     @Test

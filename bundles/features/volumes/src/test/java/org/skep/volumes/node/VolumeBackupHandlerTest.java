@@ -26,6 +26,7 @@ import org.skep.api.testing.Requires;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.BackupProblem;
+import org.skep.protocol.volume.Consistency;
 import org.skep.protocol.volume.VolumeBackupStep;
 import org.skep.protocol.volume.VolumeBackupStep.Action;
 import org.skep.protocol.volume.VolumeBackupStepResult;
@@ -101,7 +102,9 @@ class VolumeBackupHandlerTest {
         new MarkerFile(data).taskStarts();
         perform(Action.SAVE);
         Files.createLink(data.resolve("link"), Files.writeString(data.resolve("rows"), "good"));
+        step.setConsistency(Consistency.CONSISTENT);
         VolumeBackupStepResult saved = perform(Action.SAVE);
+        step.setConsistency(Consistency.NOT_CONSISTENT);
         step.setOperator("ops, night");
         VolumeBackupStepResult ofOperator = perform(Action.SAVE);
         step.clearOperator();
@@ -109,6 +112,14 @@ class VolumeBackupHandlerTest {
         step.addHoldsBuilder();
         assertThat(perform(Action.FORGET).getHeld()).isOne();
         step.clearHolds();
+        List<VolumeSnapshot> all = perform(Action.LIST).getSnapshotsList();
+        assertThat(all)
+                .extracting(VolumeSnapshot::getConsistency)
+                .endsWith(Consistency.CONSISTENCY_UNKNOWN, Consistency.CONSISTENT, Consistency.NOT_CONSISTENT);
+        step.setKeptSnapshotId(all.get(1).getId().substring(0, 8));
+        perform(Action.FORGET);
+        assertThat(perform(Action.LIST).getSnapshotsList()).isEqualTo(all);
+        step.clearKeptSnapshotId();
         perform(Action.FORGET);
         List<VolumeSnapshot> kept = perform(Action.LIST).getSnapshotsList();
         assertThat(kept)

@@ -79,7 +79,7 @@ public record RecoveryAdvice(Volume volume, String serviceFlag) {
     private Optional<String> automaticRestore() {
         return Optional.of("Skep restores a backup "
                         + GoDuration.print(Times.duration(volume.getSpec().getRestoreAfter()))
-                        + " after the failure, unless \"volume data " + name() + "\" shows an obstacle")
+                        + " after the failure, unless \"volume data\" shows an obstacle")
                 .filter(any -> volume.getSpec().getRelocate() == RelocatePolicy.RESTORE);
     }
 

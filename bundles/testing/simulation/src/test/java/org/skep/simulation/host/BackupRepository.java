@@ -2,9 +2,12 @@ package org.skep.simulation.host;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.skep.agent.task.TaskAttachments;
+import org.skep.api.SkepException;
 import org.skep.protocol.volume.VolumeBackupStep;
 import org.skep.protocol.volume.VolumeBackupStepResult;
 import org.skep.protocol.volume.VolumeMarker;
@@ -15,6 +18,9 @@ public final class BackupRepository {
     public record Snapshot(String volume, VolumeSnapshot listed, Data data) {}
 
     public final List<Snapshot> snapshots = new ArrayList<>();
+    /** The names of the volumes whose uploads fail. */
+    public final Set<String> failingVolumes = new HashSet<>();
+
     private int saved;
 
     VolumeBackupStepResult perform(Host host, VolumeBackupStep step) throws IOException, InterruptedException {
@@ -28,6 +34,9 @@ public final class BackupRepository {
             case LIST -> ofVolume.map(Snapshot::listed).forEach(result::addSnapshots);
             case PREPARE, COPY, PAUSE -> attachments.volumes().directory(name);
             case SAVE -> {
+                if (failingVolumes.contains(name)) {
+                    throw SkepException.state("BACKUP_FAILED", "the upload failed", "");
+                }
                 result.setSnapshotId("%08x".formatted(++saved).repeat(8))
                         .setSeries(host.marker(name).seriesForBackup());
                 VolumeSnapshot listed = VolumeSnapshot.newBuilder()
@@ -40,8 +49,12 @@ public final class BackupRepository {
             case FORGET -> expire(host, name, step.getKeep().getLast(), step.getKeptSnapshotId());
             case DOWNLOAD -> {
                 host.volumes.open(name);
-                ofVolume.filter(snapshot -> snapshot.listed().getId().equals(step.getSnapshot()))
-                        .forEach(snapshot -> host.volumes.downloaded.put(name, snapshot.data()));
+                host.volumes.downloaded.put(
+                        name,
+                        ofVolume.filter(snapshot -> snapshot.listed().getId().equals(step.getSnapshot()))
+                                .findFirst()
+                                .orElseThrow(() -> SkepException.state("BACKUP_FAILED", "no such snapshot", ""))
+                                .data());
             }
             case INSTALL -> {
                 Data data = attachments.whileUnused(name, () -> host.volumes.downloaded.get(name));

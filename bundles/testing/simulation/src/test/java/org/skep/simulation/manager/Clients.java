@@ -70,6 +70,7 @@ import org.skep.shell.commands.swarm.SwarmUpdate;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeFeatures;
 import org.skep.shell.commands.testing.FakeSession;
+import org.skep.shell.commands.volume.VolumeDataCommand;
 import org.skep.shell.commands.volume.VolumeRm;
 import org.skep.shell.commands.volume.VolumeUpdate;
 import org.skep.simulation.time.SimulatedTime;
@@ -178,6 +179,7 @@ public final class Clients implements AutoCloseable {
             case "backup schedule" -> new BackupSchedule(manager.plugin("backups"), manager.control.store(), control);
             case "volume restore" -> new VolumeRestore(control);
             case "volume cancel" -> new VolumeCancel(control);
+            case "volume data" -> new VolumeDataCommand(control);
             case "volume rm" -> new VolumeRm(control);
             case "stack rm" -> new StackRm(control);
             case "secret create" -> new SecretCreate(control);

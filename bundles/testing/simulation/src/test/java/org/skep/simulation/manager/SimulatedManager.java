@@ -31,6 +31,7 @@ import org.skep.control.server.network.NetworkReaper;
 import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.ServiceExtensions;
 import org.skep.control.server.service.ServiceWriter;
+import org.skep.control.server.volume.DataTableOperations;
 import org.skep.control.server.volume.VolumeController;
 import org.skep.control.testing.FakeConsensus;
 import org.skep.dispatcher.LeaderDispatcher;
@@ -117,6 +118,7 @@ public final class SimulatedManager implements AutoCloseable {
                 MEMBERSHIP, store, new FakeConsensus(MEMBERSHIP.nodeId()), extensions, loops.clock());
         stacks = StacksFixture.install(control, extensions, loops.clock());
         control.methods().bindProvider(new VolumeMoveOperations(control.store()));
+        control.methods().bindProvider(new DataTableOperations(control.store(), loops.clock()));
         control.methods().bindProvider(new VolumeBackupOperations(control.store(), loops.clock()));
         control.drivers().bindNetwork(new SimulatedOverlay(), SimulatedOverlay.PROPERTIES);
         control.becomeLeader();

@@ -119,10 +119,8 @@ public final class DataTableOperations implements ControlMethods {
         if (row.getFailure() != DataRow.Result.WAITS || delay.isEmpty() && !FailoverRules.hasPolicy(volume)) {
             return changed.build();
         }
-        // The other remedies name the policy's alternatives.
-        String remedy = row.getUpdate() == DataRow.Result.KEEPS && row.getDrain() == DataRow.Result.MOVES
-                ? ""
-                : row.getRemedy();
+        // Without a problem in updates, the remedy only names the alternatives to this policy.
+        String remedy = row.getUpdate() == DataRow.Result.KEEPS ? "" : row.getRemedy();
         FailoverRules rules = new FailoverRules(view, schedules);
         try {
             Instant saved = rules.predict(volume, clock.instant()).time();
