@@ -38,6 +38,9 @@ public enum Requirement {
     IPROUTE("ip"),
     IPTABLES("iptables"),
     KNOT("knotd and kdig", () -> exists("knotd", "kdig")),
+    MARIADB(
+            "Debian's mariadb-server-core and mariadb-client-core",
+            () -> hasPackage("mariadb-server-core") && hasPackage("mariadb-client-core")),
     NFS(
             "Debian's nfs-ganesha-vfs, mount.nfs and modprobe",
             () -> hasPackage("nfs-ganesha-vfs") && exists("ganesha.nfsd", "mount.nfs", "modprobe")),
@@ -54,6 +57,7 @@ public enum Requirement {
     SCRIPT("script"),
     SEAWEEDFS("weed", "4.18", "version"),
     SKOPEO("skopeo"),
+    SQLITE("Debian's sqlite3", () -> hasPackage("sqlite3")),
     SSH("ssh", "8", "-V"),
     SSHD("sshd"),
     STRACE("strace", "5.3", "-V"),
