@@ -73,7 +73,7 @@ public enum Database {
             recover_and_verify() {
                 serve >/tmp/log 2>&1 &
                 until healthy 2>/dev/null; do
-                    kill -0 $! 2>/dev/null || { tail -n 5 /tmp/log; exit 1; }
+                    kill -0 $! 2>/dev/null || { grep -E 'ERROR|FATAL|PANIC' /tmp/log; exit 1; }
                     sleep 0.2
                 done
                 verify

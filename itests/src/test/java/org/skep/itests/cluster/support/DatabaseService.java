@@ -64,8 +64,8 @@ public final class DatabaseService implements AutoCloseable {
         host = swarm.host(tasks.iterator().next().split("@", -1)[1]);
         int accounts = megabytes * 1000;
         sql(host, database.schema(accounts)).expectSuccess();
-        healthChecks = BackgroundProcess.start(host.command(BackgroundProcess.killedOnEof(words(
-                "docker events --filter event=exec_die --format {{.Actor.Attributes.exitCode}}"))));
+        healthChecks = BackgroundProcess.start(host.command(BackgroundProcess.killedOnEof(
+                words("docker events --filter event=exec_die --format {{.Actor.Attributes.exitCode}}"))));
         load = new WriteLoad(clientCommand(host), accounts, interval);
     }
 
