@@ -96,7 +96,7 @@ class FailoverIT {
 
     private void assertAlert(String volume, Instant backupStart, Instant backupEnd) {
         Pattern alert = Pattern.compile(
-                "volume-restored/" + volume + " .* lacks the writes from (\\S+) until node host2 failed at (\\S+)\\. ");
+                "volume-restored/" + volume + " .* lacks the writes on node host2 after (\\S+)\\. .* down at (\\S+), ");
         eventually("an alert names the period that " + volume + " lacks", () -> {
             String alerts = swarm.skep("alert ls --no-trunc");
             Matcher period = alert.matcher(alerts);

@@ -93,7 +93,7 @@ class FailoverTest extends StackFixture implements DataObserver {
 
         assertRunsOn(second, "saved");
         assertThat(conditions()).hasSize(2).allSatisfy(alert -> assertThat(alert.summary())
-                .contains("lacks the writes from", "--use-node host1"));
+                .contains("lacks the writes on node host1 after", "--use-node host1"));
     }
 
     @Test

@@ -108,11 +108,12 @@ public final class VolumeConditions implements ConditionSource {
         return Optional.of(warning(
                 "volume-restored",
                 volume,
-                "Volume " + Names.of(volume) + " was restored from a backup, and lacks the writes from "
-                        + time(failover.getPoint().getTime())
-                        + " until node " + failover.getHostname() + " failed at " + time(failover.getFailedAt())
-                        + ". The old copy is on that node; \"volume update " + Names.of(volume) + " --use-node "
-                        + failover.getHostname() + "\" returns to that copy",
+                "Volume " + Names.of(volume) + " was restored from a backup, and lacks the writes on node "
+                        + failover.getHostname() + " after "
+                        + time(failover.getPoint().getTime()) + ". That node was marked as down at "
+                        + time(failover.getFailedAt())
+                        + ", and has the old copy. To return to that copy, scale the services to 0, and run \"volume update "
+                        + Names.of(volume) + " --use-node " + failover.getHostname() + "\"",
                 Duration.ZERO));
     }
 

@@ -128,7 +128,7 @@ public record FailoverRules(View view, List<SwarmBackupSchedules> swarmSchedules
                                                 + " have no consistent snapshots from one moment yet",
                                 group.volumes().size() == 1
                                         ? "wait for the next backup, or run \"volume backup\""
-                                        : "give these volumes the same schedule and backup mode, and wait for the next backup"));
+                                        : "give these volumes the same schedule and backup mode, and wait for the next backup, or run \"swarm backup\" with the schedule's target"));
         // The group has a common moment only as often as its rarest schedule is due.
         if (group.volumes().stream().allMatch(volume -> schedules()
                 .all(volume)
