@@ -109,6 +109,7 @@ END
         "--env=UI_ADDRESS=$loopback:$ui_port", '--env=SKEPD_OPTS',
         '--env=FORWARDER_ADDRESSES=' . network_address(2) . '-' . network_address($ADDRESS_OFFSET),
         (map { '--mount=source=' . name($node, $_) . ",target=/var/lib/$_,volume-label=" . label() } qw(docker skep)),
+        '--mount=source=' . name('backups') . ',target=/sandbox/backups,volume-label=' . label(),
         bind_mount($home, '/sandbox/skep', 'ro'), bind_mount("$dir/$node.conf", '/sandbox/skep.conf', 'ro'),
         bind_mount("$dir/$node", '/sandbox/sockets', 'rw'), bind_mount("$dir/exchange", '/sandbox/exchange', 'rw'),
         -d '/lib/modules' ? '--volume=/lib/modules:/lib/modules:ro' : (), @options,
