@@ -2,7 +2,7 @@ services:
   web:
     build: .
     pre_start: [{command: python3 migrate.py}]
-    secrets: [db_password]
+    secrets: [db_login]
     depends_on:
       db: {condition: service_healthy}
     healthcheck:
@@ -18,7 +18,7 @@ services:
   report:
     build: .
     command: python3 report.py
-    secrets: [db_password]
+    secrets: [db_login]
     x-skep:
       schedule: {cron: "0 2 * * *", timeout: 10m}
 
@@ -38,4 +38,7 @@ volumes:
   data:
 
 secrets:
+  # The first password of the role shop. PostgreSQL uses this secret only to initialize an empty volume.
   db_password: {external: true, name: shop_db_password}
+  # ROLE:PASSWORD. The database does not mount this secret, so that an update does not restart the database.
+  db_login: {external: true, name: shop_db_login}

@@ -9,11 +9,11 @@ import psycopg2
 
 def connect():
     """Tries again for 20 seconds, because the database may be restarting, or its name may not resolve yet."""
-    password = Path("/run/secrets/db_password").read_text().strip()
+    user, password = Path("/run/secrets/db_login").read_text().strip().split(":", 1)
     deadline = time.monotonic() + 20
     while True:
         try:
-            return psycopg2.connect(host="db", user="shop", dbname="shop", password=password, connect_timeout=5)
+            return psycopg2.connect(host="db", user=user, dbname="shop", password=password, connect_timeout=5)
         except psycopg2.OperationalError:
             if time.monotonic() > deadline:
                 raise

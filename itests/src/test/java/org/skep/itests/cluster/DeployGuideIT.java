@@ -33,7 +33,7 @@ import org.skep.itests.hosts.VirtualHosts;
 
 /**
  * Runs the commands of {@code docs/guides/deploy-an-app.md} on two hosts. The section "Use your own domain" is left
- * out, because its commands contact a public CA.
+ * out, because its commands contact a public CA. Also changes the shop's password as {@code secrets.md} describes.
  */
 @Requires({BUILDX, HAPROXY, RESTIC, GIT, SSHD, POSTGRESQL, PSYCOPG})
 @LongTest
@@ -47,6 +47,10 @@ class DeployGuideIT {
 
     private static final String VISITS =
             "while sleep 0.2; do curl -sk --noproxy '*' $(seq -f 'https://shop.localhost/#%g' 5) >/dev/null; done";
+
+    /** Prints the status of each order. */
+    private static final String ORDERS = "while sleep 0.05; do curl -sk -m 30 --noproxy '*' -o /dev/null"
+            + " -w '%{http_code}\\n' --data '' https://shop.localhost/order/1; done";
 
     private final VirtualHost manager = hosts.get(1);
     private final VirtualHost worker = hosts.get(2);
@@ -85,6 +89,9 @@ class DeployGuideIT {
         follow("Restore the shop").expectSuccess();
         awaitPage("Honey: 1 ordered");
 
+        int orders = 1 + changePasswordTwice(swarm);
+        String login = currentLogin();
+
         follow("Deploy from Git").expectSuccess();
         Set<String> fromGit = swarm.awaitRunning("shop_web", 3);
         try (BackgroundProcess visitors =
@@ -95,7 +102,51 @@ class DeployGuideIT {
         }
         assertThat(swarm.awaitRunning("shop_web", 3)).isEqualTo(fromGit);
         assertThat(swarm.skep("stack history shop")).containsPattern("local +\\w{7} +\\w+ +Rolled back");
-        awaitPage("Honey: 1 ordered");
+        awaitPage("Honey: " + orders + " ordered");
+        assertThat(currentLogin()).as("the login after a deploy and a rollback").isEqualTo(login);
+    }
+
+    /** Changes to the second role and back, and returns the number of orders during the changes. */
+    private int changePasswordTwice(SwarmFixture swarm) throws IOException {
+        Set<String> database = swarm.awaitRunning("shop_db", 1);
+        String first = ManualCommands.between("docs/guides/secrets.md", "## Change a database's password", "\n## ");
+        String second = first.replaceFirst("(?s).*old=shop new=shop2", "old=shop2 new=shop");
+        int orders = changePassword(first) + changePassword(second);
+        assertThat(swarm.runningTasks("shop_db")).isEqualTo(database);
+        return orders;
+    }
+
+    /** Runs the commands while the shop takes orders, and returns the number of orders. */
+    private int changePassword(String commands) throws IOException {
+        String oldLogin = currentLogin();
+        List<String> statuses = new ArrayList<>();
+        try (BackgroundProcess customers =
+                BackgroundProcess.start(manager.command(BackgroundProcess.killedOnEof(List.of("sh", "-c", ORDERS))))) {
+            statuses.add(customers.readLine());
+            run(commands).expectSuccess();
+            statuses.addAll(customers.finish());
+        }
+        assertThat(statuses).containsOnly("303");
+
+        String newLogin = currentLogin();
+        String logs =
+                run("skep service logs shop_db; skep service logs shop_web").expectSuccess()
+                        + Files.readString(manager.state().resolve("log/audit.log"))
+                        + manager.skepd().log();
+        assertThat(logs).doesNotContain(newLogin.split(":")[1]);
+        logIn(newLogin).expectSuccess();
+        assertThat(logIn(oldLogin).expect(2).err()).contains("password authentication failed");
+        return statuses.size();
+    }
+
+    private String currentLogin() {
+        return run("skep task exec shop_web.1 cat /run/secrets/db_login")
+                .expectSuccess()
+                .strip();
+    }
+
+    private Result logIn(String login) {
+        return run("skep task exec shop_db psql postgresql://" + login + "@db/shop -c 'TABLE orders'");
     }
 
     @AfterEach
@@ -122,12 +173,15 @@ class DeployGuideIT {
 
     /** Runs the commands of one section on the manager, until a command fails. */
     private Result follow(String heading) throws IOException {
-        String commands = commandsOf(heading)
+        return run(commandsOf(heading)
                 .replace("/mnt/backups", backups.toString())
-                // A scheduled backup would stop the database during the test.
+                // A scheduled backup would replace the backup that the test restores.
                 .replace("0 3 * * *", "0 3 29 2 *")
                 .replace("git@git.example.com:acme/shop.git", git.url())
-                .replace("SHA256:FINGERPRINT", git.fingerprint());
+                .replace("SHA256:FINGERPRINT", git.fingerprint()));
+    }
+
+    private Result run(String commands) {
         Path bin = Path.of(Distribution.unpack().skep()).getParent();
         List<String> command = new ArrayList<>(List.of("env", "-C", project.toString(), "-u", "DOMAIN"));
         command.add("PATH=" + bin + ":" + System.getenv("PATH"));

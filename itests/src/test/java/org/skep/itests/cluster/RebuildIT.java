@@ -157,6 +157,7 @@ class RebuildIT {
         Path sources = Distribution.sources();
         Path override = Files.writeString(manager.home().resolve("monitoring.yaml"), SHORT_MONITORING);
         swarm.createSecret("shop_db_password", "database-password");
+        swarm.createSecret("shop_db_login", "shop:database-password");
         skep(
                 manager,
                 "stack deploy --build -c %1$s/compose.yaml -c %1$s/backup.yaml -c %2$s shop"
