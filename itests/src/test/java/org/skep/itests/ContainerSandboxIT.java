@@ -80,9 +80,13 @@ class ContainerSandboxIT {
                 .replace("--containers\n", "--containers\nskep-sandbox load python:3.13-alpine postgres:17\n");
 
         assertThat(run(guide)).containsSubsequence("privileged", "published at localhost:443", "Honey: 1 ordered");
-        assertThat(onManager("skep service ps --format '{{.Node}}' shop_db | sort -u")
-                        .lines())
-                .hasSize(2);
+        String killed =
+                run("skep-sandbox ls | awk '$2 == \"Stopped\" { print $1 }'").strip();
+        String databaseNodes = "skep service ps --format '{{.Node}}' shop_db";
+        assertThat(onManager(databaseNodes).lines()).contains(killed);
+        assertThat(onManager(databaseNodes + " --filter desired-state=running").lines())
+                .singleElement()
+                .isNotEqualTo(killed);
         assertThat(run("ss -Hltun | awk '{ print $5 }'").lines())
                 .isNotEmpty()
                 .allMatch(address -> address.startsWith("127."));
@@ -91,7 +95,6 @@ class ContainerSandboxIT {
         SwarmFixture.awaitValue(
                 "the order has survived", TIMEOUT, () -> Optional.of(run(CURL_COMMAND + "https://shop.localhost/"))
                         .filter(page -> page.contains("Honey: 1 ordered")));
-        onManager("for n in 1 2 3; do skep node update --availability active node$n; done");
         assertThat(onManager("skep node reboot --force node3")).contains("rebooted 1 node");
     }
 
