@@ -56,6 +56,8 @@ class FullDiskIT {
         int before = diskErrors(full).size();
         Map<String, String> acknowledged;
         try (ConfigWriters writers = new ConfigWriters(name, others)) {
+            // On a busy machine, the first fill can take most of the timeout.
+            full.fillDisk();
             SwarmFixture.eventually(full + " reports the full disk", () -> {
                 // Fill the disk on each attempt, because store.db frees its space when its own write fails.
                 full.fillDisk();
