@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
-import org.skep.control.server.volume.FailoverRules;
 import org.skep.control.server.volume.VolumeMoveValidator;
 import org.skep.control.server.volume.VolumeRestart;
 import org.skep.protocol.Node;

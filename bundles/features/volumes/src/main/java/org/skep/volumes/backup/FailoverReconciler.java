@@ -18,7 +18,6 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.skep.api.SkepException;
 import org.skep.api.util.Backoff;
-import org.skep.control.server.volume.FailoverRules;
 import org.skep.control.server.volume.SwarmBackupSchedules;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Ids;

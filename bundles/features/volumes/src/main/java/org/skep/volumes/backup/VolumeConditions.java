@@ -20,7 +20,6 @@ import org.skep.api.alert.ConditionSource;
 import org.skep.api.alert.Severity;
 import org.skep.control.Stacks;
 import org.skep.control.server.ManagerStore;
-import org.skep.control.server.volume.FailoverRules;
 import org.skep.control.server.volume.SwarmBackupSchedules;
 import org.skep.protocol.Names;
 import org.skep.protocol.Times;

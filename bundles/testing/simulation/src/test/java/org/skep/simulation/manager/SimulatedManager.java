@@ -78,6 +78,7 @@ import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
 import org.skep.testkit.FakeNodeQueries;
 import org.skep.volumes.backup.BackupReconciler;
+import org.skep.volumes.backup.FailoverPredictor;
 import org.skep.volumes.backup.FailoverReconciler;
 import org.skep.volumes.backup.VolumeBackupOperations;
 import org.skep.volumes.move.MoveController;
@@ -118,7 +119,9 @@ public final class SimulatedManager implements AutoCloseable {
                 MEMBERSHIP, store, new FakeConsensus(MEMBERSHIP.nodeId()), extensions, loops.clock());
         stacks = StacksFixture.install(control, extensions, loops.clock());
         control.methods().bindProvider(new VolumeMoveOperations(control.store()));
-        control.methods().bindProvider(new DataTableOperations(control.store(), loops.clock()));
+        DataTableOperations dataTable = new DataTableOperations(control.store());
+        dataTable.bindPredictor(new FailoverPredictor(loops.clock()));
+        control.methods().bindProvider(dataTable);
         control.methods().bindProvider(new VolumeBackupOperations(control.store(), loops.clock()));
         control.drivers().bindNetwork(new SimulatedOverlay(), SimulatedOverlay.PROPERTIES);
         control.becomeLeader();

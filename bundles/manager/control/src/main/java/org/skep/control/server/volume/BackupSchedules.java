@@ -7,12 +7,12 @@ import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.store.View;
 
 /** Finds the schedules that save a volume. A schedule whose target was removed saves nothing. */
-record BackupSchedules(View view, List<SwarmBackupSchedules> services) {
+public record BackupSchedules(View view, List<SwarmBackupSchedules> services) {
     Stream<VolumeBackupPolicy> own(Volume volume) {
         return Stream.of(volume.getSpec().getBackup()).filter(this::isScheduled);
     }
 
-    Stream<VolumeBackupPolicy> all(Volume volume) {
+    public Stream<VolumeBackupPolicy> all(Volume volume) {
         return Stream.concat(
                 own(volume),
                 services.stream()

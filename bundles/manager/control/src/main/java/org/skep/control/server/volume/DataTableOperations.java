@@ -1,8 +1,5 @@
 package org.skep.control.server.volume;
 
-import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +9,6 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
-import org.skep.api.SkepException;
 import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
@@ -21,14 +17,12 @@ import org.skep.control.support.ControlErrors;
 import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Names;
 import org.skep.protocol.Service;
-import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.DataRowList;
 import org.skep.protocol.control.ListDataRowsRequest;
 import org.skep.protocol.volume.DataRow;
-import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.rules.Dependents;
 import org.skep.rules.placement.DataTable;
 import org.skep.store.View;
@@ -38,17 +32,12 @@ import org.skep.store.View;
 public final class DataTableOperations implements ControlMethods {
 
     private final ManagerStore store;
-    private final InstantSource clock;
+    private final List<FailurePredictor> predictors = new CopyOnWriteArrayList<>();
     private final List<SwarmBackupSchedules> schedules = new CopyOnWriteArrayList<>();
 
     @Activate
     public DataTableOperations(@Reference ManagerStore store) {
-        this(store, InstantSource.system());
-    }
-
-    public DataTableOperations(ManagerStore store, InstantSource clock) {
         this.store = store;
-        this.clock = clock;
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -58,6 +47,15 @@ public final class DataTableOperations implements ControlMethods {
 
     void unbind(SwarmBackupSchedules service) {
         schedules.remove(service);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    public void bindPredictor(FailurePredictor service) {
+        predictors.add(service);
+    }
+
+    void unbindPredictor(FailurePredictor service) {
+        predictors.remove(service);
     }
 
     @Override
@@ -114,39 +112,9 @@ public final class DataTableOperations implements ControlMethods {
                             ? DataRow.Backup.VOLUME_SCHEDULE
                             : DataRow.Backup.SWARM_SCHEDULE);
         }
-        Optional<FailoverRules.Group> group = FailoverRules.group(view, volume);
-        Optional<Duration> delay = group.flatMap(FailoverRules.Group::delay);
-        if (row.getFailure() != DataRow.Result.WAITS || delay.isEmpty() && !FailoverRules.hasPolicy(volume)) {
-            return changed.build();
-        }
-        // Without a problem in updates, the remedy only names the alternatives to this policy.
-        String remedy = row.getUpdate() == DataRow.Result.KEEPS ? "" : row.getRemedy();
-        FailoverRules rules = new FailoverRules(view, schedules);
-        try {
-            Instant saved = rules.predict(volume, clock.instant()).time();
-            Duration loss = Duration.between(
-                    saved, rules.failureTime(group.orElseThrow().source().getNodeId(), clock.instant()));
-            changed.setFailure(DataRow.Result.RESTORES)
-                    .setRestoreAfter(Times.duration(delay.orElseThrow()))
-                    .setLoss(Times.duration(Duration.ofSeconds(Math.max(0, loss.toSeconds()))));
-            return changed.setRemedy(join(row.getUpdate() == DataRow.Result.WAITS ? lastFailure(volume) : "", remedy))
-                    .build();
-        } catch (SkepException e) {
-            return changed.setRemedy(join("the policy restore cannot apply now: " + e.line(), remedy))
-                    .build();
-        }
-    }
-
-    private static String lastFailure(Volume volume) {
-        return volume.getBackup().getRunsList().stream()
-                .filter(run -> run.hasFailover() && run.hasFinishedAt())
+        return predictors.stream()
                 .findFirst()
-                .filter(VolumeBackupRun::hasProblem)
-                .map(run -> "the last restore failed: " + run.getProblem().getMessage())
-                .orElse("");
-    }
-
-    private static String join(String first, String second) {
-        return first.isEmpty() || second.isEmpty() ? first + second : first + "; " + second;
+                .map(predictor -> predictor.predict(view, volume, changed.build()))
+                .orElseGet(changed::build);
     }
 }

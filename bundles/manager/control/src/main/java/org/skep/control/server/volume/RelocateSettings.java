@@ -54,7 +54,7 @@ public final class RelocateSettings {
         }
     }
 
-    static void requireSchedule(Volume volume, BackupSchedules schedules) {
+    public static void requireSchedule(Volume volume, BackupSchedules schedules) {
         String name = Names.of(volume);
         if (schedules.all(volume).findAny().isEmpty()) {
             throw invalid(

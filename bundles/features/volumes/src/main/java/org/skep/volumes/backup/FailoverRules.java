@@ -1,4 +1,4 @@
-package org.skep.control.server.volume;
+package org.skep.volumes.backup;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -13,6 +13,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.control.schedule.CronSchedule;
+import org.skep.control.server.volume.BackupSchedules;
+import org.skep.control.server.volume.RelocateSettings;
+import org.skep.control.server.volume.SwarmBackupSchedules;
+import org.skep.control.server.volume.VolumeNodes;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
@@ -36,11 +40,11 @@ import org.skep.rules.volume.VolumeUse;
 import org.skep.store.View;
 
 /** The rules of the policy {@code restore}, for the leader's decision and for the data table's prediction. */
-public record FailoverRules(View view, List<SwarmBackupSchedules> swarmSchedules) {
+record FailoverRules(View view, List<SwarmBackupSchedules> swarmSchedules) {
     /** Volumes that tasks require together, and the node with their data. */
-    public record Group(List<Volume> volumes, VolumeLocation source) {
+    record Group(List<Volume> volumes, VolumeLocation source) {
         /** Returns the longest delay; empty if no volume has the policy. */
-        public Optional<Duration> delay() {
+        Optional<Duration> delay() {
             return volumes.stream()
                     .filter(FailoverRules::hasPolicy)
                     .map(volume -> Times.duration(volume.getSpec().getRestoreAfter()))
@@ -48,7 +52,7 @@ public record FailoverRules(View view, List<SwarmBackupSchedules> swarmSchedules
         }
 
         /** Returns the unfinished tasks as their replacements would be. */
-        public List<Task> tasks(View view) {
+        List<Task> tasks(View view) {
             return volumes.stream()
                     .flatMap(volume -> new VolumeUse(view).tasks(volume).stream())
                     .filter(task -> VolumeUse.isActive(task) && Dependents.mayRun(task))
@@ -59,18 +63,18 @@ public record FailoverRules(View view, List<SwarmBackupSchedules> swarmSchedules
     }
 
     /** @param points by volume ID; all have the same time */
-    public record Plan(Map<String, RecoveryPoint> points) {
-        public Instant time() {
+    record Plan(Map<String, RecoveryPoint> points) {
+        Instant time() {
             return Times.instant(points.values().iterator().next().getTime());
         }
     }
 
-    public static boolean hasPolicy(Volume volume) {
+    static boolean hasPolicy(Volume volume) {
         return volume.getSpec().getRelocate() == RelocatePolicy.RESTORE;
     }
 
     /** Returns empty unless exactly one node has the volume's data. */
-    public static Optional<Group> group(View view, Volume volume) {
+    static Optional<Group> group(View view, Volume volume) {
         return Optional.of(VolumeLocations.current(volume))
                 .filter(current -> current.size() == 1)
                 .map(current -> new Group(
@@ -84,7 +88,7 @@ public record FailoverRules(View view, List<SwarmBackupSchedules> swarmSchedules
      *
      * @throws SkepException with the reason, if the tasks would wait
      */
-    public Plan predict(Volume volume, Instant now) {
+    Plan predict(Volume volume, Instant now) {
         Group group = group(view, volume)
                 .orElseThrow(
                         () -> obstacle("the data of volume " + Names.of(volume) + " is not on exactly one node", ""));
@@ -94,7 +98,7 @@ public record FailoverRules(View view, List<SwarmBackupSchedules> swarmSchedules
     }
 
     /** @param otherwise the time for a node that is up, or was removed */
-    public Instant failureTime(String nodeId, Instant otherwise) {
+    Instant failureTime(String nodeId, Instant otherwise) {
         return view.nodes()
                 .get(nodeId)
                 .map(Node::getStatus)
@@ -108,7 +112,7 @@ public record FailoverRules(View view, List<SwarmBackupSchedules> swarmSchedules
      *
      * @throws SkepException with the reason, if the group must not be restored
      */
-    public Plan plan(Group group, Instant failedAt) {
+    Plan plan(Group group, Instant failedAt) {
         group.volumes()
                 .forEach(volume -> requireRestorable(volume, group.source().getNodeId()));
         Plan plan = points(group.volumes().get(0))
@@ -196,7 +200,7 @@ public record FailoverRules(View view, List<SwarmBackupSchedules> swarmSchedules
      *
      * @throws SkepException with the reason, if there is no such node
      */
-    public List<Node> destinations(Group group, int limit) {
+    List<Node> destinations(Group group, int limit) {
         List<Task> tasks = group.tasks(view);
         List<Node> candidates = view.nodes().all().stream()
                 .filter(node ->
