@@ -110,6 +110,13 @@ public final class VolumeLocations {
                 .toList();
     }
 
+    /** Returns the old copies that automatic restores have left. */
+    public static List<VolumeLocation> fenced(Volume volume) {
+        return inState(volume, VolumeLocation.State.OUTDATED).stream()
+                .filter(VolumeLocation::getFenced)
+                .toList();
+    }
+
     public static Optional<VolumeLocation> find(Volume volume, String nodeId) {
         return volume.getLocationsList().stream()
                 .filter(location -> location.getNodeId().equals(nodeId))

@@ -121,6 +121,30 @@ class FailoverTest extends StackFixture implements DataObserver {
     }
 
     @Test
+    void noOtherTaskStartsOnTheOldCopy() {
+        startWith(RESTORE, RESTORE);
+        cutPower(120);
+        first.startDaemon();
+        run("service create -d --no-resolve-image --name agent --mode global --mount src=app_data,dst=/data agent");
+        world.time.advance(30);
+
+        assertThat(world.working("agent"))
+                .extracting(container -> container.host.name)
+                .containsExactlyInAnyOrder("host2", "host3");
+        assertThat(reasons()).contains("old copy of volume app_data", "--use-node host1");
+    }
+
+    @Test
+    void limitedUserCannotEndTheConsistentSnapshots() {
+        startWith(RESTORE, BACKUP);
+        String file = "services: {db: {image: db, volumes: ['data:/data']}}\nvolumes: {data: {x-skep: {%s}}}"
+                .formatted(BACKUP.replace("target:", "mode: live, target:"));
+
+        assertThat(world.run(Clients.LIMITED, DEPLOY, file).output())
+                .contains("limited to stacks cannot set the mode live");
+    }
+
+    @Test
     void newLeaderCountsTheTimeAnew() {
         startWith(RESTORE, RESTORE);
         cutPower(55);

@@ -22,6 +22,7 @@ import org.skep.protocol.VolumeBackupSummary;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.BackupSetting;
 import org.skep.protocol.volume.Consistency;
+import org.skep.protocol.volume.Failover;
 import org.skep.protocol.volume.RecoveryPoint;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRun;
@@ -33,6 +34,10 @@ import org.skep.rules.volume.VolumeUse;
 /** Saves volumes that have the same node and the same mode. Unless the mode is {@code live}, all show the same moment. */
 final class BackupProcedure {
     private static final Duration DEFAULT_MAX_PAUSE = Duration.ofSeconds(10);
+    /** A node that is only cut off ends restic when the node notices the loss of its session. */
+    private static final Duration RESTIC_END_TIME = Duration.ofMinutes(1);
+    /** restic itself removes an older lock. */
+    private static final Duration LOCK_LIFETIME = Duration.ofMinutes(30);
     /** The errors with which a node reports that it cannot make a consistent copy. */
     private static final Pattern COPY_PROBLEM = Pattern.compile("PAUSE_.*|COPY_FAILED|NO_SPACE|RSYNC_MISSING");
 
@@ -91,7 +96,7 @@ final class BackupProcedure {
             member.update(volume -> new RetentionGuard(volume).beforeBackup(policy, group.startedAt));
         }
         member.showStep("opening the repository");
-        member.call(node, step(member, VolumeBackupStep.Action.PREPARE));
+        member.call(node, step(member, VolumeBackupStep.Action.PREPARE).setLostHostname(lostHostname(member)));
         if (policy.getBeforeCount() > 0) {
             new BeforeCommand(member).run(node, policy.getBeforeList());
         }
@@ -101,6 +106,13 @@ final class BackupProcedure {
                     .require(
                             BackupSetting.BACKUP_SETTING_MODE, new VolumeUse(member.view()).liveTasks(member.volume()));
         }
+    }
+
+    /** Returns the host whose lock would prevent all backups after an automatic restore, or an empty string. */
+    private String lostHostname(VolumeRun member) {
+        Failover failover = member.volume().getBackup().getFailover();
+        Duration age = Duration.between(Times.instant(failover.getFailedAt()), group.clock.instant());
+        return age.compareTo(RESTIC_END_TIME) >= 0 && age.compareTo(LOCK_LIFETIME) < 0 ? failover.getHostname() : "";
     }
 
     private void copy(VolumeRun member) throws InterruptedException {

@@ -14,6 +14,7 @@ import org.skep.control.server.volume.FailurePredictor;
 import org.skep.control.server.volume.SwarmBackupSchedules;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
+import org.skep.protocol.advice.RecoveryAdvice;
 import org.skep.protocol.volume.DataRow;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.store.View;
@@ -55,7 +56,12 @@ public final class FailoverPredictor implements FailurePredictor {
             return changed.setRemedy(join(row.getUpdate() == DataRow.Result.WAITS ? lastFailure(volume) : "", remedy))
                     .build();
         } catch (SkepException e) {
-            return changed.setRemedy(join("the policy restore cannot apply now: " + e.line(), remedy))
+            return changed.setRemedy(join(
+                            "the policy restore cannot apply now: " + e.line(),
+                            new RecoveryAdvice(volume)
+                                    .automaticRestore()
+                                    .map(advice -> remedy.replace(advice + "; ", ""))
+                                    .orElse(remedy)))
                     .build();
         }
     }

@@ -73,6 +73,9 @@ record FailoverProcedure(RunGroup group) {
         return volume -> {
             Volume.Builder switched =
                     RecoveryPoints.with(procedures.switchedTo(volume, node, replaced, downloaded), point).toBuilder();
+            switched.getLocationsBuilderList().stream()
+                    .filter(copy -> copy.getNodeId().equals(failover.getNodeId()))
+                    .forEach(copy -> copy.setFenced(true));
             switched.getBackupBuilder()
                     .setFailover(failover.toBuilder().setRestoredAt(Times.timestamp(group.clock.instant())));
             return switched.build();

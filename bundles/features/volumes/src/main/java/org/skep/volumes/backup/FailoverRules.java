@@ -203,8 +203,10 @@ record FailoverRules(View view, List<SwarmBackupSchedules> swarmSchedules) {
     List<Node> destinations(Group group, int limit) {
         List<Task> tasks = group.tasks(view);
         List<Node> candidates = view.nodes().all().stream()
-                .filter(node ->
-                        VolumeNodes.isReady(node) && PlacementNode.isAvailable(node) && NodeRules.isHealthy(node))
+                .filter(node -> VolumeNodes.isReady(node)
+                        && PlacementNode.isAvailable(node)
+                        && NodeRules.isHealthy(node)
+                        && NodeRules.knowsImageVolumes(node))
                 .filter(node -> group.volumes().stream()
                         .flatMap(volume -> VolumeLocations.find(volume, node.getId()).stream())
                         .allMatch(copy -> copy.getState() == VolumeLocation.State.INCOMPLETE))
@@ -219,8 +221,8 @@ record FailoverRules(View view, List<SwarmBackupSchedules> swarmSchedules) {
         if (usable.isEmpty()) {
             throw candidates.isEmpty()
                     ? obstacle(
-                            "no other node is active and has no copy of the data",
-                            "activate or join a node, or delete an outdated copy with \"docker volume rm\" on its node")
+                            "no other node is active, upgraded and without a copy of the data",
+                            "activate or join a node, or delete an old copy on its node, with \"docker rm\" for its containers and \"docker volume rm\"")
                     : obstacle(evaluate(tasks, candidates.get(0)).describe(), "");
         }
         return usable;

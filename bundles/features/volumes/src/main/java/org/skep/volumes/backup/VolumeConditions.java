@@ -29,7 +29,6 @@ import org.skep.protocol.volume.Consistency;
 import org.skep.protocol.volume.Failover;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRun;
-import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
 
@@ -95,7 +94,7 @@ public final class VolumeConditions implements ConditionSource {
 
     private Optional<Condition> restored(View view, Volume volume) {
         Failover failover = volume.getBackup().getFailover();
-        boolean hasOldCopy = VolumeLocations.inState(volume, VolumeLocation.State.OUTDATED).stream()
+        boolean hasOldCopy = VolumeLocations.fenced(volume).stream()
                 .anyMatch(copy -> VolumeLocations.nodeName(copy).equals(failover.getHostname())
                         && view.nodes().get(copy.getNodeId()).isPresent());
         if (!failover.hasRestoredAt()

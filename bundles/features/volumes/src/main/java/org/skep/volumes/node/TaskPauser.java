@@ -50,10 +50,10 @@ final class TaskPauser {
      */
     Duration whilePaused(List<ProcessTree> tasks, Duration maxPause, Work work)
             throws IOException, InterruptedException {
-        // A health check that begins with the pause needs the rest of its time for the response.
+        // The remaining quarter allows for a health check that is slower than usual.
         Duration limit = tasks.stream()
-                .flatMap(task -> task.healthTimeout().stream())
-                .map(timeout -> timeout.multipliedBy(3).dividedBy(4))
+                .flatMap(task -> task.healthMargin().stream())
+                .map(margin -> margin.multipliedBy(3).dividedBy(4))
                 .reduce(maxPause, BinaryOperator.minBy(Comparator.naturalOrder()));
         List<String> pids =
                 tasks.stream().map(task -> Long.toString(task.supervisorPid())).toList();
@@ -111,7 +111,7 @@ final class TaskPauser {
         return SkepException.state(
                 "PAUSE_TOO_LONG",
                 "the last changes were not copied within " + GoDuration.print(limit)
-                        + (isOwnLimit ? "" : ", which is three quarters of a health check's timeout"),
+                        + (isOwnLimit ? "" : ", and a longer pause could exceed a health check's timeout"),
                 isOwnLimit ? "raise --backup-max-pause" : "raise that timeout");
     }
 

@@ -15,6 +15,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
@@ -145,10 +146,23 @@ public final class ResticRepository {
 
     /** Creates the repository if necessary, removes stale locks, and checks that a backup can lock the repository. */
     public void prepare() throws InterruptedException {
+        prepare("");
+    }
+
+    /** @param lostHostname a host whose exclusive lock is stale, or empty */
+    public void prepare(String lostHostname) throws InterruptedException {
         if (snapshots().isEmpty()) {
             open("init");
         } else {
             open("unlock");
+            // An exclusive lock is the only lock, so no other process loses a lock.
+            if (!lostHostname.isEmpty()
+                    && run(ROOT, OPEN_TIMEOUT, List.of("cat", "config"))
+                            .output()
+                            .lockHolder()
+                            .matches("locked exclusively by PID \\d+ on " + Pattern.quote(lostHostname))) {
+                open("unlock", "--remove-all");
+            }
             open("cat", "config");
         }
     }

@@ -33,9 +33,13 @@ class BackupCopyTest {
         copy = new BackupCopy(volume);
         shell(volume, """
                 for name in large linked ../../outside; do head -c 3000000 /dev/urandom >$name; done
-                ln linked other; echo one >small; mkdir directory; echo a >directory/file; ln -s ../../.. link
+                ln linked other; echo one >small; mkdir directory; echo a >directory/file; mkdir twin; echo b >twin/file; touch -r directory/file twin/file; ln -s ../../.. link
                 """);
         copy.create();
+        // Otherwise all files would count as changed, because they are so new.
+        Files.setLastModifiedTime(
+                root.resolve("data/_backup/started"),
+                FileTime.from(copy.now().toInstant().plusSeconds(2)));
     }
 
     private static String shell(Path directory, String script) throws IOException, InterruptedException {
@@ -58,6 +62,7 @@ class BackupCopyTest {
                 "rm other; head -c 3000000 /dev/urandom >other",
                 "ln large small2; chmod 4750 large; mkfifo pipe; touch \"$(printf 'new\\n\\377')\"",
                 "mv directory moved; mv large directory; rm small",
+                "mv directory moved; mv twin directory; touch directory/new",
                 "rm link; mkdir link; head -c 3000000 /dev/urandom >link/outside"
             })
     void updateAddsTheChangesSinceTheCopy(String change) throws Exception {

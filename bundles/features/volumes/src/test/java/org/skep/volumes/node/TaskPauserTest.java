@@ -54,9 +54,9 @@ class TaskPauserTest {
         }
     }
 
-    private void pause(Duration limit, Optional<Duration> healthTimeout, TaskPauser.Work work)
+    private void pause(Duration limit, Optional<Duration> healthMargin, TaskPauser.Work work)
             throws IOException, InterruptedException {
-        new TaskPauser(state).whilePaused(List.of(new ProcessTree(supervisor.pid(), healthTimeout)), limit, work);
+        new TaskPauser(state).whilePaused(List.of(new ProcessTree(supervisor.pid(), healthMargin)), limit, work);
     }
 
     private ProcessHandle script() {
@@ -78,10 +78,10 @@ class TaskPauserTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"300, 60000, within 300ms", "60000, 400, three quarters of a health check's timeout"})
-    void tasksContinueAtTheLimitAlthoughTheWorkHangs(long limit, long healthTimeout, String message) {
-        assertThatThrownBy(() -> pause(
-                        Duration.ofMillis(limit), Optional.of(Duration.ofMillis(healthTimeout)), requirePaused -> {
+    @CsvSource({"300, 60000, within 300ms", "60000, 400, could exceed a health check's timeout"})
+    void tasksContinueAtTheLimitAlthoughTheWorkHangs(long limit, long healthMargin, String message) {
+        assertThatThrownBy(() ->
+                        pause(Duration.ofMillis(limit), Optional.of(Duration.ofMillis(healthMargin)), requirePaused -> {
                             while (countStopped() > 0) {
                                 Thread.sleep(10);
                             }

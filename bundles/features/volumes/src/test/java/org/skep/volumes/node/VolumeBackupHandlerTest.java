@@ -258,6 +258,26 @@ class VolumeBackupHandlerTest {
         assertThat(problem.getHint()).contains("30 minutes");
     }
 
+    @ParameterizedTest
+    @CsvSource({"host2, ''", "host22, BACKUP_REPOSITORY_LOCKED", "host, BACKUP_REPOSITORY_LOCKED"})
+    void preparingRemovesOnlyTheExclusiveLockOfTheHostThatARestoreHasReplaced(String host, String code)
+            throws Exception {
+        VolumeBackupHandler handler = withFakeRestic("""
+        snapshots*|unlock) echo '[]';;
+        'unlock --remove-all') touch "$0.unlocked";;
+        *) [ -e "$0.unlocked" ] || { echo 'repository is already locked exclusively by PID 7 on host2 by root'; exit 1; };;
+        """);
+
+        assertThat(handler.handle(
+                                directories,
+                                step.setAction(Action.PREPARE)
+                                        .setLostHostname(host)
+                                        .build())
+                        .getProblem()
+                        .getCode())
+                .isEqualTo(code);
+    }
+
     @Test
     void restoreLeavesSelinuxLabelsAloneIfResticCan() throws Exception {
         VolumeBackupHandler handler = withFakeRestic("""

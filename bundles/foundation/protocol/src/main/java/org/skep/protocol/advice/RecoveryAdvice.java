@@ -76,7 +76,7 @@ public record RecoveryAdvice(Volume volume, String serviceFlag) {
     }
 
     /** Describes the policy {@code restore}; empty for other policies. */
-    private Optional<String> automaticRestore() {
+    public Optional<String> automaticRestore() {
         return Optional.of("Skep restores a backup "
                         + GoDuration.print(Times.duration(volume.getSpec().getRestoreAfter()))
                         + " after the failure, unless \"volume data\" shows an obstacle")

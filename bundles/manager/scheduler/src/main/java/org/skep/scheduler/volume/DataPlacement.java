@@ -250,12 +250,21 @@ public final class DataPlacement {
         return draft.nodes().all().stream().anyMatch(node -> node.getStatus().getState() == NodeStatus.State.UNKNOWN);
     }
 
-    /** Leaves out the nodes that lack a source. */
+    /** Leaves out the nodes that lack a source, or have an old copy that must not serve. */
     private Decision check(
             Task task,
-            List<PlacementNode> nodes,
+            List<PlacementNode> candidates,
             List<Task> members,
             BiFunction<List<PlacementNode>, MountSearch, List<PlacementNode>> preference) {
+        Map<String, String> fenced = new HashMap<>();
+        new VolumeUse(draft).volumes(task).forEach(volume -> VolumeLocations.fenced(volume)
+                .forEach(copy -> fenced.put(copy.getNodeId(), WaitReasons.oldCopy(volume, copy))));
+        List<PlacementNode> nodes = candidates.stream()
+                .filter(node -> !fenced.containsKey(node.nodeId()))
+                .toList();
+        if (nodes.isEmpty() && !candidates.isEmpty()) {
+            return new Blocked(fenced.get(candidates.get(0).nodeId()), "");
+        }
         List<Node> known = nodes.stream()
                 .filter(PlacementNode::isKnown)
                 .map(PlacementNode::node)

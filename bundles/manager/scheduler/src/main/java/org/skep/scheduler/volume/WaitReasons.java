@@ -29,6 +29,13 @@ record WaitReasons(View view, NodeIndex index) {
                 + "; check that file system, or exclude the node with a constraint";
     }
 
+    static String oldCopy(Volume volume, VolumeLocation copy) {
+        String node = VolumeLocations.nodeName(copy);
+        return "node " + node + " has the old copy of volume " + Names.of(volume)
+                + " from before a restore; delete that copy, or use it with \"volume update " + Names.of(volume)
+                + " --use-node " + node + "\"";
+    }
+
     static String noCommonNode(Volume volume) {
         return "no available node meets the constraints of all services that share " + VolumeLocations.describe(volume)
                 + ", and can run the task";

@@ -1,6 +1,7 @@
 package org.skep.runtime.process;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.HealthCheck;
+import org.skep.api.runtime.ProcessTree;
 import org.skep.api.util.ChildProcess;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +27,7 @@ final class HealthMonitor {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration DEFAULT_START_INTERVAL = Duration.ofSeconds(5);
     private static final int DEFAULT_RETRIES = 3;
+    private static final int RECORDED_CHECKS = 5;
 
     private final HealthCheck check;
     private final List<String> command;
@@ -33,6 +36,7 @@ final class HealthMonitor {
     private final Consumer<String> onUnhealthy;
     private final CompletableFuture<Void> healthy = new CompletableFuture<>();
     private final long startNanos = System.nanoTime();
+    private final List<Duration> lastDurations = new ArrayList<>();
     private int consecutiveFailures;
     private boolean wasHealthy;
     private boolean closed;
@@ -82,7 +86,18 @@ final class HealthMonitor {
         return healthy;
     }
 
-    Duration timeout() {
+    synchronized Duration margin() {
+        return ProcessTree.healthMargin(timeout(), lastDurations);
+    }
+
+    private synchronized void recordDuration(long start) {
+        lastDurations.add(Duration.ofNanos(System.nanoTime() - start));
+        if (lastDurations.size() > RECORDED_CHECKS) {
+            lastDurations.remove(0);
+        }
+    }
+
+    private Duration timeout() {
         return orDefault(check.timeout(), DEFAULT_TIMEOUT);
     }
 
@@ -111,9 +126,11 @@ final class HealthMonitor {
             }
         }
         try {
+            long start = System.nanoTime();
             Process process = checkLauncher.apply(command);
             Duration timeout = timeout();
             process.onExit().orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).whenComplete((ended, failure) -> {
+                recordDuration(start);
                 if (failure == null) {
                     onResult(ended.exitValue() == 0, "exit " + ended.exitValue());
                 } else {

@@ -274,7 +274,7 @@ final class ProcessTaskController implements TaskController {
                     .map(TaskDirectory.StartedProcesses::supervisor)
                     .filter(ProcessIdentity::isAlive)
                     .map(supervisor ->
-                            new ProcessTree(supervisor.pid(), currentMonitor().map(HealthMonitor::timeout)));
+                            new ProcessTree(supervisor.pid(), currentMonitor().map(HealthMonitor::margin)));
         } catch (IOException e) {
             throw ioFailure(e);
         }

@@ -19,6 +19,7 @@ import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.access.SwarmUser;
 import org.skep.protocol.volume.BackupSetting;
 import org.skep.protocol.volume.BackupSettingUser;
+import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRequest;
 import org.skep.store.View;
@@ -152,6 +153,10 @@ public final class BackupSettingsWriter {
                 && !(next.getTarget().equals(stored.getTarget())
                         && next.getSchedule().equals(stored.getSchedule()))) {
             return Optional.of("change the target or the schedule of a volume's backups");
+        }
+        if (next.getMode() == VolumeBackupPolicy.Mode.LIVE
+                && volume.getSpec().getRelocate() == RelocatePolicy.RESTORE) {
+            return Optional.of("set the mode live for a volume with the policy restore");
         }
         if (hasRules && DeletionRules.shortens(stored, next)) {
             return Optional.of("shorten the retention of a volume's backups");

@@ -23,6 +23,6 @@ final class ContainerProcesses {
                         "PAUSE_UNSUPPORTED",
                         "skepd cannot find the processes of container " + container.name(),
                         "run skepd as root on the engine's host"));
-        return Optional.of(new ProcessTree(shim.pid(), container.healthTimeout()));
+        return Optional.of(new ProcessTree(shim.pid(), container.healthMargin()));
     }
 }

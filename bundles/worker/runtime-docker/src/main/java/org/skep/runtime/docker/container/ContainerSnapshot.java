@@ -3,6 +3,7 @@ package org.skep.runtime.docker.container;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.skep.api.network.PredefinedNetworks;
+import org.skep.api.runtime.ProcessTree;
 import org.skep.api.runtime.PublishedPort;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.runtime.docker.client.EngineErrors;
@@ -134,9 +136,15 @@ record ContainerSnapshot(JsonNode inspected) {
     }
 
     /** Includes the health check of the image. */
-    Optional<Duration> healthTimeout() {
+    Optional<Duration> healthMargin() {
+        List<Duration> lastChecks = new ArrayList<>();
+        state().at("/Health/Log")
+                .forEach(check -> lastChecks.add(Duration.between(
+                        OffsetDateTime.parse(check.path("Start").asText()),
+                        OffsetDateTime.parse(check.path("End").asText()))));
         long nanos = inspected.at("/Config/Healthcheck/Timeout").asLong();
-        return Optional.of(nanos == 0 ? DEFAULT_HEALTH_TIMEOUT : Duration.ofNanos(nanos))
+        return Optional.of(ProcessTree.healthMargin(
+                        nanos == 0 ? DEFAULT_HEALTH_TIMEOUT : Duration.ofNanos(nanos), lastChecks))
                 .filter(any -> !health().isEmpty());
     }
 
