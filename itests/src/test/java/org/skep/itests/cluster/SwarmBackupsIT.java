@@ -96,11 +96,14 @@ class SwarmBackupsIT {
     /** Returns the ID of the backup before the newest. */
     private String backUpWithRetention() {
         write("first");
+        ok(production, "volume update app_data --backup-mode live");
         assertThat(run(production, "swarm backup --target offsite").expect(0).err())
-                .contains("app_data looks like a database", "--backup-mode stop");
+                .contains("app_data looks like a database", "--backup-mode pause");
         write("second");
         assertThat(run(production, "swarm backup --target offsite").expect(0).err())
                 .doesNotContain("database");
+        assertThat(ok(production, "backup ls")).contains("some snapshots are not consistent");
+        ok(production, "volume update app_data --backup-mode pause");
         String own = ok(production, "volume backup app_data --keep-last 1").strip();
         write("third");
         ok(production, "swarm backup --target offsite --keep-last 2");
