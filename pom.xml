@@ -92,7 +92,7 @@
     <!-- The version of all modules. The examples have no parent POM, and repeat it as skep.version. -->
     <revision>0.7.0</revision>
 
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- Keep line numbers for stack traces. Local variable names would add 5 MB to each daemon's memory. -->
     <maven.compiler.debuglevel>lines,source</maven.compiler.debuglevel>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -129,9 +129,9 @@
     <jdeb.skip>true</jdeb.skip>
 
     <!-- OSGi -->
-    <felix.framework.version>7.0.5</felix.framework.version>
-    <felix.scr.version>2.2.18</felix.scr.version>
-    <felix.configadmin.version>1.9.26</felix.configadmin.version>
+    <felix.framework.version>8.1.0</felix.framework.version>
+    <felix.scr.version>2.3.0</felix.scr.version>
+    <felix.configadmin.version>1.10.0</felix.configadmin.version>
     <osgi.core.version>8.0.0</osgi.core.version>
     <osgi.component.version>1.5.1</osgi.component.version>
     <osgi.condition.version>1.0.0</osgi.condition.version>
@@ -139,67 +139,66 @@
     <osgi.promise.version>1.3.0</osgi.promise.version>
     <osgi.annotation.bundle.version>2.0.0</osgi.annotation.bundle.version>
     <osgi.annotation.versioning.version>1.1.2</osgi.annotation.versioning.version>
-    <bnd.version>7.4.0</bnd.version>
+    <bnd.version>7.5.0</bnd.version>
 
     <!-- Libraries -->
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <grpc.version>1.86.0</grpc.version>
     <perfmark.version>0.27.0</perfmark.version>
-    <grpc.protoc.version>1.83.0</grpc.protoc.version>
+    <grpc.protoc.version>1.86.0</grpc.protoc.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <mapdb.version>3.1.0</mapdb.version>
-    <lz4.version>1.14.1</lz4.version>
-    <jgroups.version>5.5.7.Final</jgroups.version>
-    <jgroups.raft.version>1.1.4.Final</jgroups.raft.version>
-    <asm.version>9.10.1</asm.version>
-    <byte.buddy.version>1.18.14</byte.buddy.version>
+    <lz4.version>1.17.1</lz4.version>
+    <jgroups.version>5.5.9.Final</jgroups.version>
+    <jgroups.raft.version>1.1.6.Final</jgroups.raft.version>
+    <asm.version>9.11.1</asm.version>
+    <byte.buddy.version>1.18.18</byte.buddy.version>
     <pcollections.version>5.0.0</pcollections.version>
+    <!-- Skep stays on JLine 3 and JUnit 5 -->
     <jline.version>3.30.17</jline.version>
-    <sshd.version>2.20.1</sshd.version>
+    <sshd.version>2.21.0</sshd.version>
     <picocli.version>4.7.7</picocli.version>
     <docker-java.version>3.7.1</docker-java.version>
-    <httpclient.version>5.6.5</httpclient.version>
-    <httpcore.version>5.4.4</httpcore.version>
-    <commons-codec.version>1.22.1</commons-codec.version>
+    <httpclient.version>5.7</httpclient.version>
+    <httpcore.version>5.5.1</httpcore.version>
+    <commons-codec.version>1.23.0</commons-codec.version>
     <dnsjava.version>3.7.1</dnsjava.version>
-    <immutables.version>2.10.1</immutables.version>
+    <immutables.version>2.12.3</immutables.version>
     <jackson.version>2.23.1</jackson.version>
     <acme4j.version>4.0.0</acme4j.version>
-    <jgit.version>7.8.1.202611041320-r</jgit.version>
+    <jgit.version>8.0.0.202612020050-r</jgit.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-io.version>2.22.0</commons-io.version>
-    <commons-lang.version>3.20.0</commons-lang.version>
+    <commons-lang.version>3.22.0</commons-lang.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
 
     <!-- MapDB declares version ranges for these libraries. Fixed versions keep the build reproducible. -->
     <guava.version>33.8.0-jre</guava.version>
-    <kotlin.version>1.9.25</kotlin.version>
-    <eclipse-collections.version>10.4.0</eclipse-collections.version>
+    <kotlin.version>2.5.0</kotlin.version>
+    <eclipse-collections.version>13.0.0</eclipse-collections.version>
 
     <!-- Tests -->
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.4.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <pax.exam.version>4.14.0</pax.exam.version>
-    <pax.url.version>2.6.16</pax.url.version>
+    <pax.url.version>3.0.1</pax.url.version>
 
     <!-- Build -->
     <spotless.version>3.12.0</spotless.version>
-    <palantir-java-format.version>2.83.0</palantir-java-format.version>
+    <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <compiler.version>3.16.0</compiler.version>
-    <ecj.version>3.46.100</ecj.version>
-    <!-- Maven 3.8 cannot load the current adapter for Eclipse's compiler -->
-    <plexus-compiler.version>2.13.0</plexus-compiler.version>
+    <ecj.version>3.47.0</ecj.version>
+    <!-- The adapter for Eclipse's compiler must match the compiler plug-in's own version of this library -->
+    <plexus-compiler.version>2.17.0</plexus-compiler.version>
     <resources.version>3.5.0</resources.version>
     <jar.version>3.5.1</jar.version>
-    <!-- Version 3.7 does not run on Maven 3.8 of Debian 12 -->
-    <surefire.version>3.5.4</surefire.version>
+    <surefire.version>3.7.0</surefire.version>
     <skipTests>false</skipTests>
-    <!-- The last version that runs on JDK 17 -->
-    <error-prone.version>2.42.0</error-prone.version>
+    <error-prone.version>2.54.0</error-prone.version>
   </properties>
 
   <dependencyManagement>
@@ -1051,7 +1050,7 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <!-- Disabled: style checks, and patterns that Skep uses on purpose, such as identity comparison and unused futures -->
-                  <arg>-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:OperatorPrecedence:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:StringSplitter:OFF -Xep:ReferenceEquality:OFF -Xep:CollectionUndefinedEquality:OFF -Xep:UnnecessaryMethodReference:OFF -Xep:CanonicalDuration:OFF -Xep:ProtoTimestampGetSecondsGetNano:OFF -Xep:JavaInstantGetSecondsGetNano:OFF -Xep:JdkObsolete:OFF -Xep:WaitNotInLoop:OFF -Xep:ModifyCollectionInEnhancedForLoop:OFF -Xep:BadImport:OFF -Xep:ByteBufferBackingArray:OFF -Xep:IgnoredPureGetter:OFF -Xep:JavaTimeDefaultTimeZone:OFF</arg>
+                  <arg>-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:OperatorPrecedence:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:StringSplitter:OFF -Xep:ReferenceEquality:OFF -Xep:CollectionUndefinedEquality:OFF -Xep:UnnecessaryMethodReference:OFF -Xep:CanonicalDuration:OFF -Xep:ProtoTimestampGetSecondsGetNano:OFF -Xep:JavaInstantGetSecondsGetNano:OFF -Xep:JdkObsolete:OFF -Xep:WaitNotInLoop:OFF -Xep:ModifyCollectionInEnhancedForLoop:OFF -Xep:BadImport:OFF -Xep:ByteBufferBackingArray:OFF -Xep:IgnoredPureGetter:OFF -Xep:JavaTimeDefaultTimeZone:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:InlineFormatString:OFF</arg>
                 </compilerArgs>
               </configuration>
             </execution>
@@ -1070,12 +1069,12 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.8.0</version>
+          <version>1.10.2</version>
           <configuration>
             <flattenMode>resolveCiFriendliesOnly</flattenMode>
             <outputDirectory>${project.build.directory}</outputDirectory>
@@ -1125,6 +1124,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
+            <skipITs>${skipTests}</skipITs>
             <groups>${skep.it.tags}</groups>
             <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
@@ -1147,7 +1147,7 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
@@ -1178,6 +1178,29 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>${maven.compiler.release}</version>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>

@@ -41,7 +41,13 @@ jobs:
       # Java reads the home directory from /etc/passwd, and the scripts read this variable.
       HOME: /root
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl default-jdk-headless git
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      # The tests' hosts find Java through the default PATH of SSH.
+      - run: ln -s "$JAVA_HOME/bin/java" /usr/local/bin/java
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # for the upgrade from the previous release

@@ -8,17 +8,17 @@
   <name>Example plug-in for Skep: autoscaling</name>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The version of Skep to build for -->
     <skep.version>0.7.0</skep.version>
     <osgi.component.version>1.5.1</osgi.component.version>
-    <bnd.version>7.4.0</bnd.version>
+    <bnd.version>7.5.0</bnd.version>
     <osgi.core.version>8.0.0</osgi.core.version>
     <slf4j.version>2.0.20</slf4j.version>
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <surefire.version>3.5.4</surefire.version>
+    <surefire.version>3.7.0</surefire.version>
   </properties>
 
   <dependencies>

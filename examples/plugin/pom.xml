@@ -8,15 +8,15 @@
   <name>Example plug-in for Skep: scratch volumes</name>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Makes the jar reproducible -->
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
     <!-- The version of Skep to build for -->
     <skep.version>0.7.0</skep.version>
     <osgi.component.version>1.5.1</osgi.component.version>
-    <bnd.version>7.4.0</bnd.version>
-    <surefire.version>3.5.4</surefire.version>
+    <bnd.version>7.5.0</bnd.version>
+    <surefire.version>3.7.0</surefire.version>
   </properties>
 
   <dependencies>

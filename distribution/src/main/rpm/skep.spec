@@ -16,7 +16,7 @@ Summary: Container orchestrator compatible with Docker swarm mode
 License: Apache-2.0
 BuildArch: noarch
 AutoReqProv: no
-Requires: (jre-17-headless or jre-21-headless or jre-25-headless)
+Requires: jre-25-headless
 Requires: /usr/bin/perl, tar, gzip
 Recommends: iproute, nftables, iptables, conntrack-tools, kmod, rsync, restic, haproxy >= 2.6
 Suggests: wireguard-tools

@@ -9,7 +9,7 @@
   <name>PLUGIN_NAME</name>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- An installed or unpacked Skep, and its version. On another machine, override them with -D. -->
     <skep.home>SKEP_HOME</skep.home>

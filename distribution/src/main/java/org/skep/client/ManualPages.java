@@ -17,11 +17,12 @@ public final class ManualPages {
         Path directory = Path.of(args[0]);
         StringBuilder clientPage = new StringBuilder(section("DESCRIPTION", HelpTexts.client()));
         clientPage.append(".SH COMMANDS\n");
-        HelpTexts.byCommand(WIDTH).forEach((name, usage) -> clientPage
-                .append(".SS ")
-                .append(escaped(name))
-                .append('\n')
-                .append(preformatted(usage)));
+        HelpTexts.byCommand(WIDTH)
+                .forEach((name, usage) -> clientPage
+                        .append(".SS ")
+                        .append(escaped(name))
+                        .append('\n')
+                        .append(preformatted(usage)));
         clientPage.append(section("SEE ALSO", "skepd(8)"));
         write(directory.resolve("man1/skep.1"), "command-line client for Skep", args[1], clientPage.toString());
         write(

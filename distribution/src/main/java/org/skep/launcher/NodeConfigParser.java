@@ -45,14 +45,11 @@ final class NodeConfigParser {
 
     private NodeConfigParser(List<DaemonSetting> settings) {
         for (DaemonSetting setting : settings) {
-            if (setting.key() == SettingKey.LABEL) {
-                addLabel(setting);
-            } else if (setting.key() == SettingKey.GENERIC_RESOURCE) {
-                resources.add(setting);
-            } else if (setting.key() == SettingKey.API_ADDR) {
-                addApiAddress(setting);
-            } else {
-                nonRepeatableSettings.put(setting.key(), setting);
+            switch (setting.key()) {
+                case LABEL -> addLabel(setting);
+                case GENERIC_RESOURCE -> resources.add(setting);
+                case API_ADDR -> addApiAddress(setting);
+                default -> nonRepeatableSettings.put(setting.key(), setting);
             }
         }
     }

@@ -207,8 +207,9 @@ final class OsgiRuntime {
 
     boolean hasPendingPlugins() {
         try {
-            return plugins().stream().anyMatch(plugin -> plugin.getDataFile(SwarmBundles.START_PENDING)
-                    .exists());
+            return plugins().stream()
+                    .anyMatch(plugin ->
+                            plugin.getDataFile(SwarmBundles.START_PENDING).exists());
         } catch (IllegalStateException uninstalled) {
             return true;
         }

@@ -47,10 +47,12 @@ class DistributionIT {
     void startLevelsFollowTheNamesOfDirectories() {
         List<Distribution.BundleJar> bundles = Distribution.at(HOME).bundles();
 
-        assertThat(bundles).isNotEmpty().allSatisfy(item -> assertThat(
-                        item.jar().getParent().getFileName().toString())
-                .startsWith(String.format("%02d-", item.startLevel())));
-        assertThat(bundles.get(bundles.size() - 1).jar().getFileName().toString())
+        assertThat(bundles)
+                .isNotEmpty()
+                .allSatisfy(
+                        item -> assertThat(item.jar().getParent().getFileName().toString())
+                                .startsWith(String.format("%02d-", item.startLevel())));
+        assertThat(bundles.getLast().jar().getFileName().toString())
                 .as("the shell accepts commands as soon as it starts, so it must start last")
                 .startsWith("org.skep.shell-");
     }

@@ -30,8 +30,9 @@ class StateDirectoryTest {
     void reportsProcessThatHoldsTheLock() throws Exception {
         try (StateDirectory first = StateDirectory.open(temp)) {
             assertThatThrownBy(() -> StateDirectory.open(first.path()))
-                    .isInstanceOfSatisfying(StartException.class, e -> assertThat(e.exitStatus())
-                            .isEqualTo(1))
+                    .isInstanceOfSatisfying(
+                            StartException.class,
+                            e -> assertThat(e.exitStatus()).isEqualTo(1))
                     .hasMessage("the state directory " + temp + " is in use by another skepd, process "
                             + ProcessHandle.current().pid());
         }

@@ -290,9 +290,10 @@ class ArchitectureIT {
 
     static Stream<Path> managerPlugins() {
         return Stream.concat(
-                skepBundles().filter(jar -> Set.of(
-                                "org.skep.jobs", "org.skep.image.updates", "org.skep.git", "org.skep.alerts")
-                        .contains(BundleManifests.symbolicName(jar))),
+                skepBundles()
+                        .filter(jar -> Set.of(
+                                        "org.skep.jobs", "org.skep.image.updates", "org.skep.git", "org.skep.alerts")
+                                .contains(BundleManifests.symbolicName(jar))),
                 Stream.of(
                         Distribution.sources().resolve("examples/autoscaler/target/org.example.autoscaler-1.0.0.jar")));
     }
@@ -415,9 +416,11 @@ class ArchitectureIT {
     @Test
     void noPackageIsExportedByTwoBundles() {
         Map<String, Set<String>> exporters = new TreeMap<>();
-        skepBundles().forEach(jar -> BundleManifests.exports(jar)
-                .forEach(name ->
-                        exporters.computeIfAbsent(name, n -> new TreeSet<>()).add(BundleManifests.symbolicName(jar))));
+        skepBundles()
+                .forEach(jar -> BundleManifests.exports(jar)
+                        .forEach(name -> exporters
+                                .computeIfAbsent(name, n -> new TreeSet<>())
+                                .add(BundleManifests.symbolicName(jar))));
 
         assertThat(exporters)
                 .allSatisfy((name, bundles) -> assertThat(bundles).as(name).hasSize(1));

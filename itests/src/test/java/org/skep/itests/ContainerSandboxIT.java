@@ -93,7 +93,9 @@ class ContainerSandboxIT {
 
         run("skep-sandbox restart node1 node2 node3");
         SwarmFixture.awaitValue(
-                "the order has survived", TIMEOUT, () -> Optional.of(run(CURL_COMMAND + "https://shop.localhost/"))
+                "the order has survived",
+                TIMEOUT,
+                () -> Optional.of(run(CURL_COMMAND + "https://shop.localhost/"))
                         .filter(page -> page.contains("Honey: 1 ordered")));
         assertThat(onManager("skep node reboot --force node3")).contains("rebooted 1 node");
     }
@@ -187,7 +189,8 @@ class ContainerSandboxIT {
         // An engine sends this signal when it stops. Unlike "docker stop", the signal leaves the restart policy active.
         run("pkill -f '^perl /sandbox/forward-port'");
         SwarmFixture.eventually(
-                "the port is closed", () -> !run("docker ps -a --filter status=exited --filter name=tcp-8080 -q")
+                "the port is closed",
+                () -> !run("docker ps -a --filter status=exited --filter name=tcp-8080 -q")
                         .isEmpty());
         run("skep-sandbox restart node1");
 

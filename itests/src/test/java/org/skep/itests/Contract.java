@@ -26,9 +26,9 @@ record Contract(List<Step> steps) {
         List<Step> steps = new ArrayList<>();
         for (String line : Files.readAllLines(DIRECTORY.resolve(name + ".txt"))) {
             if (line.startsWith("> ")) {
-                steps.get(steps.size() - 1).results().add(line.substring(2));
+                steps.getLast().results().add(line.substring(2));
             } else if (line.startsWith("| ")) {
-                Step first = steps.remove(steps.size() - 1);
+                Step first = steps.removeLast();
                 steps.add(new Step(first.input() + "\n" + line.substring(2), first.results()));
             } else if (!line.isBlank() && !line.startsWith("#")) {
                 steps.add(new Step(line, new ArrayList<>()));

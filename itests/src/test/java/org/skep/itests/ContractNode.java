@@ -96,7 +96,7 @@ final class ContractNode implements AutoCloseable {
         Matcher request = REQUEST.matcher(input);
         if (request.matches()) {
             List<String> response = send(request.group(1), withVersion(request.group(2)), request.group(3));
-            String status = response.remove(response.size() - 1);
+            String status = response.removeLast();
             return describe(status, status.startsWith("2") ? response : List.of());
         }
         Matcher batch = BATCH.matcher(input);

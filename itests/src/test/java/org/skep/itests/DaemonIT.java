@@ -176,8 +176,9 @@ class DaemonIT {
     }
 
     private static void awaitScreenText(Path screen, String text) {
-        await(text).atMost(Duration.ofSeconds(20)).until(() -> Files.readString(screen)
-                .contains(text));
+        await(text)
+                .atMost(Duration.ofSeconds(20))
+                .until(() -> Files.readString(screen).contains(text));
     }
 
     @Test

@@ -124,16 +124,19 @@ class DockerApiIT {
         assertThat(progress).contains("2 out of 2 tasks", "converged");
         assertThat(dockerOutput("service", "ls", "--format", "{{.Name}} {{.Replicas}}"))
                 .isEqualTo("web 2/2\n");
-        await("log lines").atMost(TIMEOUT).untilAsserted(() -> assertThat(dockerOutput("service", "logs", "web"))
-                .containsPattern("web\\.1\\..*\\| hello")
-                .containsPattern("web\\.2\\..*\\| hello"));
+        await("log lines")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(dockerOutput("service", "logs", "web"))
+                        .containsPattern("web\\.1\\..*\\| hello")
+                        .containsPattern("web\\.2\\..*\\| hello"));
 
         String first = runningTasks("web");
         dockerOutput("service", "scale", "--detach", "web=3");
-        await("a third task").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        runningTasks("web").lines())
-                .hasSize(3)
-                .containsAll(first.lines().toList()));
+        await("a third task")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(runningTasks("web").lines())
+                        .hasSize(3)
+                        .containsAll(first.lines().toList()));
 
         dockerOutput("service", "update", "--no-resolve-image", "--update-parallelism", "0", "--env-add", "A=2", "web");
         assertThat(runningTasks("web").lines())
@@ -151,18 +154,22 @@ class DockerApiIT {
         String script = "echo hello; exec sleep 1000";
         node.skep("service", "create", "--detach", "--name", "talk", "any", "sh", "-c", script)
                 .expectSuccess();
-        await("the log line").atMost(TIMEOUT).until(() -> dockerOutput("service", "logs", "talk")
-                .contains("hello"));
+        await("the log line")
+                .atMost(TIMEOUT)
+                .until(() -> dockerOutput("service", "logs", "talk").contains("hello"));
         String task = runningTasks("talk").strip();
 
         dockerOutput("service", "scale", "--detach", "talk=0");
 
         // The managers delete the task before the node archives the log. Until then, the Docker CLI fails.
-        await("the task is deleted").atMost(TIMEOUT).until(() -> dockerOutput("service", "ps", "-q", "talk")
-                .isEmpty());
-        await("the archived line").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        docker("service", "logs", "--no-trunc", "talk").out())
-                .containsPattern("talk\\.1\\." + task + "@.*\\| hello"));
+        await("the task is deleted")
+                .atMost(TIMEOUT)
+                .until(() -> dockerOutput("service", "ps", "-q", "talk").isEmpty());
+        await("the archived line")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(
+                                docker("service", "logs", "--no-trunc", "talk").out())
+                        .containsPattern("talk\\.1\\." + task + "@.*\\| hello"));
         dockerOutput("service", "rm", "talk");
     }
 
@@ -175,8 +182,10 @@ class DockerApiIT {
         String[] deploy = {"stack", "deploy", "--resolve-image", "never", "-c", file, "shop"};
 
         assertThat(dockerOutput(deploy)).contains("Creating secret shop_key", "Creating service shop_web");
-        await("tasks").atMost(TIMEOUT).untilAsserted(() -> assertThat(dockerOutput("stack", "services", "shop"))
-                .contains("2/2"));
+        await("tasks")
+                .atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(dockerOutput("stack", "services", "shop")).contains("2/2"));
         String before = runningTasks("shop_web");
         dockerOutput(deploy);
         dockerOutput("service", "update", "--detach", "--label-add", "seen=yes", "shop_web");

@@ -75,8 +75,9 @@ class DockerServicesIT {
                 .until(() -> httpGet(port), body -> body.startsWith("web v2"));
 
         node.skep("service", "rm", "web").expectSuccess();
-        await("no container is left").atMost(TIMEOUT).until(() -> containers("web")
-                .isEmpty());
+        await("no container is left")
+                .atMost(TIMEOUT)
+                .until(() -> containers("web").isEmpty());
     }
 
     @Test
@@ -145,11 +146,12 @@ class DockerServicesIT {
         node.start();
         node.skep("service", "update", "-d", "--label-add", "seen=yes", "stay").expectSuccess();
 
-        await("all replicas are running").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        node.skep("service", "ls", "--format", "{{.Replicas}}")
+        await("all replicas are running")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(node.skep("service", "ls", "--format", "{{.Replicas}}")
                                 .out()
                                 .strip())
-                .isEqualTo("3/3"));
+                        .isEqualTo("3/3"));
         assertThat(containers("stay")).isEqualTo(before);
     }
 
@@ -218,8 +220,9 @@ class DockerServicesIT {
             assertThat(containers("web")).hasSize(1).isNotEqualTo(before);
 
             node.skep("service", "rm", "web", "stranger").expectSuccess();
-            await("no container is left").atMost(TIMEOUT).until(() -> containers("web")
-                    .isEmpty());
+            await("no container is left")
+                    .atMost(TIMEOUT)
+                    .until(() -> containers("web").isEmpty());
         }
     }
 

@@ -50,7 +50,7 @@ final class FelixExtension implements BeforeAllCallback, AfterAllCallback, Invoc
 
     @Override
     public void beforeAll(ExtensionContext context) throws IOException {
-        System.setProperty(FIRST_THREAD, Long.toString(new Thread().getId()));
+        System.setProperty(FIRST_THREAD, Long.toString(new Thread().threadId()));
         System.setProperty(STATE_DIRECTORY, Distribution.workDirectory("wiring").toString());
         // As in bin/skepd. Otherwise the SSH server's component fails to start.
         System.setProperty(SSH_REGISTRARS, "none");

@@ -204,8 +204,9 @@ class FullManagerIT {
                     .split(" ")[0];
             String url = "http://skep" + path.replace("[^/ ]+", name) + "?status=true&stdout=1&since=1&until=2";
             List<Result> results = concurrently(manager -> curl(manager, url));
-            assertThat(results).as(url).allSatisfy(result -> assertThat(result.out())
-                    .isNotIn("000", "500"));
+            assertThat(results)
+                    .as(url)
+                    .allSatisfy(result -> assertThat(result.out()).isNotIn("000", "500"));
         }
     }
 

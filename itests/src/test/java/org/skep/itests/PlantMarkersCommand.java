@@ -77,10 +77,14 @@ public final class PlantMarkersCommand implements ShellCommand {
         plant(SecretSpec.class, "data: 'x'", spec -> control.secrets().create(spec));
         plant(ConfigSpec.class, "data: 'x'", spec -> control.configs().create(spec));
         plant(VolumeSpec.class, "", spec -> control.leader().call(leader -> leader.createVolume(spec)));
-        plant(NetworkSpec.class, "driver_config { name: 'bridge' }", spec -> control.leader()
-                .call(leader -> leader.createNetwork(spec)));
-        plant(ServiceSpec.class, FAILING_SERVICE, spec -> control.services()
-                .create(spec, Requester.getDefaultInstance()));
+        plant(
+                NetworkSpec.class,
+                "driver_config { name: 'bridge' }",
+                spec -> control.leader().call(leader -> leader.createNetwork(spec)));
+        plant(
+                ServiceSpec.class,
+                FAILING_SERVICE,
+                spec -> control.services().create(spec, Requester.getDefaultInstance()));
         plant(NodeSpec.class, "", spec -> {
             Node node = control.nodes().get("self");
             control.nodes()
@@ -125,8 +129,9 @@ public final class PlantMarkersCommand implements ShellCommand {
     private static Stream<List<FieldDescriptor>> textFields(Descriptor type) {
         return type.getFields().stream().flatMap(field -> {
             if (field.getType() == FieldDescriptor.Type.MESSAGE) {
-                return textFields(field.getMessageType()).map(rest -> Stream.concat(Stream.of(field), rest.stream())
-                        .toList());
+                return textFields(field.getMessageType())
+                        .map(rest ->
+                                Stream.concat(Stream.of(field), rest.stream()).toList());
             }
             return field.getType() == FieldDescriptor.Type.STRING || field.getType() == FieldDescriptor.Type.BYTES
                     ? Stream.of(List.of(field))

@@ -35,8 +35,9 @@ class PluginIT {
         if (bundleState().endsWith(" installed")) {
             node.skep("bundle", "uninstall", NAME).expectSuccess();
         }
-        await("the plug-in is uninstalled").atMost(TIMEOUT).until(() -> bundleState()
-                .isEmpty());
+        await("the plug-in is uninstalled")
+                .atMost(TIMEOUT)
+                .until(() -> bundleState().isEmpty());
     }
 
     @AfterAll
@@ -94,17 +95,21 @@ class PluginIT {
     void deployDirectoryInstallsAndUninstallsPlugin() throws IOException {
         Path deployed = node.stateDir().resolve("deploy/scratch.jar");
         Files.copy(JAR, deployed, StandardCopyOption.REPLACE_EXISTING);
-        await("the plug-in is installed").atMost(TIMEOUT).until(() -> bundleState()
-                .equals("active deployed"));
+        await("the plug-in is installed")
+                .atMost(TIMEOUT)
+                .until(() -> bundleState().equals("active deployed"));
 
         Files.delete(deployed);
-        await("the plug-in is uninstalled").atMost(TIMEOUT).until(() -> bundleState()
-                .isEmpty());
+        await("the plug-in is uninstalled")
+                .atMost(TIMEOUT)
+                .until(() -> bundleState().isEmpty());
 
         Files.writeString(deployed, "no jar");
-        await("diag reports the cause").atMost(TIMEOUT).until(() -> node.skep("bundle", "diag")
-                .expectSuccess()
-                .contains("deploy/scratch.jar: scratch.jar is not a bundle: it is not a jar file"));
+        await("diag reports the cause")
+                .atMost(TIMEOUT)
+                .until(() -> node.skep("bundle", "diag")
+                        .expectSuccess()
+                        .contains("deploy/scratch.jar: scratch.jar is not a bundle: it is not a jar file"));
     }
 
     @Test

@@ -61,9 +61,10 @@ public class PluginLifecycleIT {
     @Test
     @Order(2)
     public void refusesEachJarAlone(BundleContext context) throws Exception {
-        jars(3, "none").forEach((file, jar) -> assertThatThrownBy(
-                        () -> bundles(context).check(file, jar))
-                .hasMessageContaining("package lib"));
+        jars(3, "none")
+                .forEach(
+                        (file, jar) -> assertThatThrownBy(() -> bundles(context).check(file, jar))
+                                .hasMessageContaining("package lib"));
         assertDriver(context, 2);
     }
 

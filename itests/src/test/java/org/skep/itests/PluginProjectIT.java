@@ -74,10 +74,11 @@ class PluginProjectIT {
                 "sleep",
                 "1000");
         assertThat(node.stateDir().resolve("my-volume-volumes/data")).isDirectory();
-        await("the controller stores the image").atMost(Duration.ofSeconds(60)).until(() -> node.skep(
-                        "plugin", "ps", "org.example.my-controller")
-                .out()
-                .contains("Resources: "));
+        await("the controller stores the image")
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> node.skep("plugin", "ps", "org.example.my-controller")
+                        .out()
+                        .contains("Resources: "));
     }
 
     @Test

@@ -176,9 +176,13 @@ class PluginSafetyIT {
                         "sleep",
                         "1000")
                 .expectSuccess();
-        await("the task names the driver").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        node.skep("service", "ps", "--no-trunc", "bad").out())
-                .contains("volume driver faulty cannot mount volume unmountable: java.lang.IllegalStateException"));
+        await("the task names the driver")
+                .atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(node.skep("service", "ps", "--no-trunc", "bad")
+                                        .out())
+                                .contains(
+                                        "volume driver faulty cannot mount volume unmountable: java.lang.IllegalStateException"));
         assertThat(node.skep("bundle", "uninstall", BUNDLE).expect(0).err())
                 .contains("Volume driver faulty is used by service bad.");
         node.skep("service", "rm", "bad").expectSuccess();

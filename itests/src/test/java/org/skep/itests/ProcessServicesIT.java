@@ -71,8 +71,9 @@ class ProcessServicesIT {
         assertThat(node.skep("service", "inspect", "web").expectSuccess()).contains("\"Replicas\": 5");
 
         node.skep("service", "rm", "web").expectSuccess();
-        await("processes of web are gone").atMost(TIMEOUT).until(() -> node.tasksOnDisk()
-                .isEmpty());
+        await("processes of web are gone")
+                .atMost(TIMEOUT)
+                .until(() -> node.tasksOnDisk().isEmpty());
     }
 
     @Test
@@ -94,9 +95,10 @@ class ProcessServicesIT {
 
     private void assertOneServiceCreateEvent() {
         String[] command = "events --since 10m --until 0s --filter type=service --filter event=create".split(" ");
-        await("the event from before the restart").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        node.skep(command).expectSuccess().lines())
-                .hasSize(1));
+        await("the event from before the restart")
+                .atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(node.skep(command).expectSuccess().lines()).hasSize(1));
     }
 
     @Test
@@ -211,10 +213,13 @@ class ProcessServicesIT {
                         "echo hello; sleep 1000")
                 .expectSuccess();
 
-        await("log lines from both tasks").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        node.skep("service", "logs", "talk").expectSuccess().lines())
-                .filteredOn(line -> line.endsWith("hello"))
-                .hasSize(2));
+        await("log lines from both tasks")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(node.skep("service", "logs", "talk")
+                                .expectSuccess()
+                                .lines())
+                        .filteredOn(line -> line.endsWith("hello"))
+                        .hasSize(2));
 
         List<String> tasks = runningTasks("talk");
         node.skep("service", "rm", "talk").expectSuccess();
@@ -224,10 +229,13 @@ class ProcessServicesIT {
                     .atMost(TIMEOUT)
                     .until(() -> Files.exists(directory.resolve(task.split(" ")[0])));
         }
-        await("log lines of the removed service").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        node.skep("service", "logs", "talk").expectSuccess().lines())
-                .filteredOn(line -> line.startsWith("talk.") && line.endsWith("| hello"))
-                .hasSize(2));
+        await("log lines of the removed service")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(node.skep("service", "logs", "talk")
+                                .expectSuccess()
+                                .lines())
+                        .filteredOn(line -> line.startsWith("talk.") && line.endsWith("| hello"))
+                        .hasSize(2));
 
         assertThat(node.skep("service", "prune-logs", "talk").expectSuccess()).contains("deleted: 2");
         assertThat(node.skep("service", "logs", "talk").expect(1).err()).contains("no such service");

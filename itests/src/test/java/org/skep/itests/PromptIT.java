@@ -36,10 +36,11 @@ class PromptIT {
                         + " service create -d --no-resolve-image --name broken --restart-condition none " + IMAGE
                         + " /no/such/directory/with/a/program")
                 .expectSuccess();
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
-                        node.skep("service ps storefront broken").out())
-                .contains("Failed")
-                .containsPattern("Running +Running"));
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(
+                                node.skep("service ps storefront broken").out())
+                        .contains("Failed")
+                        .containsPattern("Running +Running"));
     }
 
     @AfterAll

@@ -210,9 +210,11 @@ class ShellIT {
     void auditsEveryCommand() throws Exception {
         node.ssh("volume", "create", "audited").expectSuccess();
 
-        await("the audit line").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        Files.readAllLines(node.stateDir().resolve("log/audit.log")))
-                .anySatisfy(line -> assertThat(line).contains("local", "127.0.0.1", "volume create audited")));
+        await("the audit line")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(
+                                Files.readAllLines(node.stateDir().resolve("log/audit.log")))
+                        .anySatisfy(line -> assertThat(line).contains("local", "127.0.0.1", "volume create audited")));
     }
 
     @Test
@@ -342,8 +344,9 @@ class ShellIT {
                 .redirectOutput(screen.toFile())
                 .start();
         try (OutputStream in = ssh.getOutputStream()) {
-            await("a prompt").atMost(TIMEOUT).until(() -> Files.readString(screen)
-                    .contains("swarm>"));
+            await("a prompt")
+                    .atMost(TIMEOUT)
+                    .until(() -> Files.readString(screen).contains("swarm>"));
             in.write(keys.replace('\n', '\r').getBytes(StandardCharsets.UTF_8));
             in.flush();
             if (!ssh.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {

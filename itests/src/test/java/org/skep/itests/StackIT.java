@@ -114,9 +114,10 @@ class StackIT {
                   web: {image: any, command: sleep 1000, deploy: {update_config: {monitor: 100ms}}}
                 """);
         String file = project.resolve("compose.yaml").toString();
-        await("the node has reported its runtime").atMost(TIMEOUT).until(() -> node.skep("node", "inspect", "self")
-                .expectSuccess()
-                .contains("\"process\""));
+        await("the node has reported its runtime")
+                .atMost(TIMEOUT)
+                .until(() ->
+                        node.skep("node", "inspect", "self").expectSuccess().contains("\"process\""));
 
         var deployed = node.skep("stack", "deploy", "-c", file, "shop").expect(0);
 
@@ -147,9 +148,11 @@ class StackIT {
                 """.replace("READY", ready.toString()));
         node.skep("stack", "deploy", "-d", "-c", project.resolve("compose.yaml").toString(), "shop")
                 .expectSuccess();
-        await("the reason is reported").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        node.skep("service", "ps", "--no-trunc", "shop_web").expectSuccess())
-                .contains("waits until shop_db is healthy"));
+        await("the reason is reported")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(node.skep("service", "ps", "--no-trunc", "shop_web")
+                                .expectSuccess())
+                        .contains("waits until shop_db is healthy"));
 
         Files.createFile(ready);
 

@@ -166,9 +166,11 @@ class StackScopeIT {
         List<String> rows = new ArrayList<>(table("routes.txt", "allow"));
         rows.addAll(table("routes.txt", "deny"));
 
-        assertThat(ApiRoutes.patterns()).hasSizeGreaterThan(50).allSatisfy(route -> assertThat(rows)
-                .as("a row of routes.txt for %s", route)
-                .anyMatch(row -> row.matches(route + "([? ].*)?")));
+        assertThat(ApiRoutes.patterns())
+                .hasSizeGreaterThan(50)
+                .allSatisfy(route -> assertThat(rows)
+                        .as("a row of routes.txt for %s", route)
+                        .anyMatch(row -> row.matches(route + "([? ].*)?")));
     }
 
     @Test
@@ -180,8 +182,9 @@ class StackScopeIT {
                 sshAs("ci", "", denied.stream().map(name -> name + " --help").collect(Collectors.joining("; ")));
 
         assertThat(result.out()).isEmpty();
-        assertThat(denied).allSatisfy(name -> assertThat(result.err())
-                .containsAnyOf("cannot run '" + name + "': " + LIMITED, "'" + name + "' needs the role admin"));
+        assertThat(denied)
+                .allSatisfy(name -> assertThat(result.err())
+                        .containsAnyOf("cannot run '" + name + "': " + LIMITED, "'" + name + "' needs the role admin"));
     }
 
     @Test
@@ -199,10 +202,11 @@ class StackScopeIT {
     @Test
     void routesSeeOnlyOwnStacks() throws IOException {
         checkRows(table("routes.txt", "allow"), "HTTP/1.1 20", StackScopeIT::request);
-        assertThat(table("routes.txt", "deny")).allSatisfy(row -> assertThat(request(row))
-                .as(row)
-                .startsWith("HTTP/1.1 403")
-                .contains(LIMITED));
+        assertThat(table("routes.txt", "deny"))
+                .allSatisfy(row -> assertThat(request(row))
+                        .as(row)
+                        .startsWith("HTTP/1.1 403")
+                        .contains(LIMITED));
     }
 
     private static void checkRows(List<String> rows, String success, UnaryOperator<String> run) {

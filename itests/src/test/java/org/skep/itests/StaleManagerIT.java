@@ -43,11 +43,12 @@ class StaleManagerIT {
 
     private static void awaitManagers(Sandbox sandbox, String node, int count) {
         String command = "skep-sandbox ssh " + node + " node ls --format '{{.Status}} {{.ManagerStatus}}'";
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500)).untilAsserted(() -> assertThat(
-                        sandbox.run(command).lines())
-                .hasSize(3)
-                .allMatch(line -> line.startsWith("Ready"))
-                .filteredOn(line -> line.matches("Ready (Leader|Reachable)"))
-                .hasSize(count));
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(500))
+                .untilAsserted(() -> assertThat(sandbox.run(command).lines())
+                        .hasSize(3)
+                        .allMatch(line -> line.startsWith("Ready"))
+                        .filteredOn(line -> line.matches("Ready (Leader|Reachable)"))
+                        .hasSize(count));
     }
 }

@@ -129,11 +129,12 @@ public class WiringIT {
             bundles.get(i).stop();
         }
         try {
-            await("threads of stopped bundles end").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                            Thread.getAllStackTraces().keySet())
-                    .filteredOn(thread -> thread.getId() > Long.getLong(FelixExtension.FIRST_THREAD))
-                    .extracting(Thread::getName)
-                    .allMatch(name -> FOREIGN_THREADS.matcher(name).matches()));
+            await("threads of stopped bundles end")
+                    .atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
+                            .filteredOn(thread -> thread.threadId() > Long.getLong(FelixExtension.FIRST_THREAD))
+                            .extracting(Thread::getName)
+                            .allMatch(name -> FOREIGN_THREADS.matcher(name).matches()));
         } finally {
             for (Bundle bundle : bundles) {
                 bundle.start();
@@ -144,8 +145,9 @@ public class WiringIT {
     @Test
     @Order(6)
     public void leaveDeactivatesManagerComponents(BundleContext context) throws Exception {
-        await("the node is the leader again").atMost(TIMEOUT).until(() -> conditions(context)
-                .contains(Roles.LEADER));
+        await("the node is the leader again")
+                .atMost(TIMEOUT)
+                .until(() -> conditions(context).contains(Roles.LEADER));
 
         service(context, SwarmLifecycle.class).leave(true);
 

@@ -58,7 +58,7 @@ class AutoscalerTest {
             running.forEach(task -> swarm.setCpu(task.id(), cpus / running.size()));
             swarm.advance(STEP);
             long count = web().definition().replicas();
-            if (count != counts.get(counts.size() - 1)) {
+            if (count != counts.getLast()) {
                 counts.add(count);
             }
         }

@@ -51,8 +51,9 @@ public final class FailoverBench {
                 .filter(worker -> worker != lost)
                 .findFirst()
                 .orElseThrow();
-        double untilDown = MultiHostBench.timeUntil(lost::powerOff, () -> SwarmFixture.status(swarm.anyManager(), lost)
-                .equals("Down"));
+        double untilDown = MultiHostBench.timeUntil(
+                lost::powerOff,
+                () -> SwarmFixture.status(swarm.anyManager(), lost).equals("Down"));
         double untilResponse = MultiHostBench.timeUntil(
                 () -> {}, () -> service.sql(spare, "select max(id) from writes").status() == 0);
         int writes = DatabaseService.assertIntact(service.checkTask(), first.acknowledged());

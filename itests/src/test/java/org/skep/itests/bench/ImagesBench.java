@@ -53,8 +53,9 @@ public final class ImagesBench {
         ProcessRunner.run(
                         List.of("kill", "-s", "HUP", Long.toString(host.engine().pid())))
                 .expectSuccess();
-        SwarmFixture.eventually("the engine allows the registry", () -> shell(host, "docker info")
-                .contains(peerAddress()));
+        SwarmFixture.eventually(
+                "the engine allows the registry",
+                () -> shell(host, "docker info").contains(peerAddress()));
     }
 
     private void measure() {

@@ -155,8 +155,9 @@ public final class IngressBench {
             log.readLine();
             List<Double> seconds = new ArrayList<>();
             for (int round = 0; round < (quick ? 3 : 15); round++) {
-                seconds.add(MultiHostBench.timeUntil(() -> responds(server.name(), "https", 443), () -> log.readLine()
-                        .contains(" GET ")));
+                seconds.add(MultiHostBench.timeUntil(
+                        () -> responds(server.name(), "https", 443),
+                        () -> log.readLine().contains(" GET ")));
             }
             System.out.printf(
                     Locale.ROOT, "request until it is in route logs -f, longest|%.2f|s|%n", Collections.max(seconds));

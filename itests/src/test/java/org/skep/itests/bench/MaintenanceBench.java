@@ -116,8 +116,8 @@ public final class MaintenanceBench {
     }
 
     private static void setAvailability(SwarmMode docker, VirtualHost via, VirtualHost node, String availability) {
-        MultiHostBench.await(
-                () -> docker.run(via, List.of("node", "update", "--availability", availability, node.name()))
+        MultiHostBench.await(() ->
+                docker.run(via, List.of("node", "update", "--availability", availability, node.name()))
                                 .status()
                         == 0);
     }

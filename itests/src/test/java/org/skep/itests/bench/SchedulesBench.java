@@ -78,8 +78,9 @@ public final class SchedulesBench {
 
     private void awaitSuccess(String job, Instant due) {
         List<String> expected = List.of(trigger(due), "Succeeded");
-        SwarmFixture.eventually(job + " has run for " + due, () -> listRuns(job).stream()
-                .anyMatch(row -> row.subList(0, 2).equals(expected)));
+        SwarmFixture.eventually(
+                job + " has run for " + due,
+                () -> listRuns(job).stream().anyMatch(row -> row.subList(0, 2).equals(expected)));
     }
 
     private List<List<String>> listRuns(String job) {

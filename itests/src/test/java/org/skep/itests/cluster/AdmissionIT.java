@@ -216,15 +216,17 @@ class AdmissionIT {
     @Test
     void refusesManagerCertificateAfterDemotion() {
         swarm.join(outsider, "manager");
-        SwarmFixture.eventually("the node is a manager", () -> SwarmFixture.managerStatus(manager, outsider)
-                .equals("Reachable"));
+        SwarmFixture.eventually(
+                "the node is a manager",
+                () -> SwarmFixture.managerStatus(manager, outsider).equals("Reachable"));
         Path certificate = DecryptedNodeKey.export(
                 outsider.state().resolve("keys/node.pem"), outsider.home().resolve("manager.pem"));
         assertThat(canConnectToRaftPort(certificate)).as("a manager").isTrue();
 
         swarm.skep("node demote " + outsider);
-        SwarmFixture.eventually("the node is demoted", () -> SwarmFixture.managerStatus(manager, outsider)
-                .isEmpty());
+        SwarmFixture.eventually(
+                "the node is demoted",
+                () -> SwarmFixture.managerStatus(manager, outsider).isEmpty());
         assertThat(canConnectToRaftPort(certificate)).as("a worker").isFalse();
 
         swarm.skep("node rm --force " + outsider);

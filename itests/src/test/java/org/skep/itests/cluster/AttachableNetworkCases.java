@@ -157,7 +157,8 @@ abstract class AttachableNetworkCases extends SharedSwarmCases {
     void dockerTopAndStatsWorkForRemoteTasks() {
         for (String task : List.of("web.1", "web.2")) {
             SwarmFixture.eventually(
-                    "the task's memory usage is reported", () -> Pattern.compile("web\\.\\d\\.\\w+ .* [1-9]\\S*iB / ")
+                    "the task's memory usage is reported",
+                    () -> Pattern.compile("web\\.\\d\\.\\w+ .* [1-9]\\S*iB / ")
                             .matcher(dockerViaSkep(hosts.get(1), "stats --no-stream " + task))
                             .find());
             assertThat(dockerViaSkep(hosts.get(1), "top " + task)).contains("CMD", "httpd");

@@ -51,8 +51,9 @@ final class AutoscalerScenario {
         set(swarm, "--reset interval --reset window");
         swarm.skep("plugin rm autoscaler");
         SwarmFixture.eventually("the flag is removed", () -> !hasFlag(swarm));
-        SwarmFixture.eventually("all tasks have ended", () -> swarm.managers().stream()
-                .allMatch(host -> SwarmFixture.countProcesses(host, IDLE_COMMAND) == 0));
+        SwarmFixture.eventually(
+                "all tasks have ended",
+                () -> swarm.managers().stream().allMatch(host -> SwarmFixture.countProcesses(host, IDLE_COMMAND) == 0));
         swarm.awaitHealthy();
     }
 

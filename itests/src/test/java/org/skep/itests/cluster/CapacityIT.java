@@ -84,8 +84,9 @@ class CapacityIT {
         third.skepd().stop();
         third.skepd().setHeap(SMALL_HEAP).start();
         swarm.joinManager(third);
-        eventually("the third manager votes", () -> SwarmFixture.managerStatus(first, third)
-                .equals("Reachable"));
+        eventually(
+                "the third manager votes",
+                () -> SwarmFixture.managerStatus(first, third).equals("Reachable"));
 
         // An update keeps the replaced tasks, which doubles their number.
         awaitPendingTasks(third, 13200);

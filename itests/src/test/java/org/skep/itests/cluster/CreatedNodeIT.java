@@ -130,7 +130,7 @@ class CreatedNodeIT {
                             "Warning: " + host.address() + ": the host has no systemd, so skepd will not start at boot:"
                                     + " add /opt/skep/bin/skepd to the host's init system\n" + "Error: "
                                     + other.address()
-                                    + ": the host lacks Java 17 or later: use --install to install from its package repositories\n");
+                                    + ": the host lacks Java 25 or later: use --install to install from its package repositories\n");
 
             Set<String> tasks = swarm.awaitRunning("lasting", 2);
             replaceManager();
@@ -145,8 +145,11 @@ class CreatedNodeIT {
             assertThat(createNodes(spare, create + " --manager").expectSuccess())
                     .startsWith(created.out())
                     .hasLineCount(2);
-            SwarmFixture.eventually("both are managers", () -> List.of(host, other).stream()
-                    .allMatch(node -> SwarmFixture.managerStatus(spare, node).equals("Reachable")));
+            SwarmFixture.eventually(
+                    "both are managers",
+                    () -> List.of(host, other).stream()
+                            .allMatch(node ->
+                                    SwarmFixture.managerStatus(spare, node).equals("Reachable")));
             assertThat(SwarmFixture.runningTasks(spare, "lasting")).hasSize(2).isEqualTo(tasks);
             assertThat(SwarmFixture.countProcesses(host, "sleep 90012")).isEqualTo(2);
 
@@ -164,8 +167,11 @@ class CreatedNodeIT {
             String wipe = "node rm --force --wipe" + login + "host2 host3";
             assertThat(spare.skep(wipe).expect(1).err()).contains("demote it first");
             spare.skep("node demote host2 host3").expectSuccess();
-            SwarmFixture.eventually("both are workers", () -> List.of(host, other).stream()
-                    .allMatch(node -> SwarmFixture.managerStatus(spare, node).isEmpty()));
+            SwarmFixture.eventually(
+                    "both are workers",
+                    () -> List.of(host, other).stream()
+                            .allMatch(node ->
+                                    SwarmFixture.managerStatus(spare, node).isEmpty()));
             Result wiped = spare.skep(wipe).expect(1);
             assertThat(wiped.out()).isEqualTo("host2\n");
             assertThat(wiped.err()).contains("then 'apt purge skep' on it");

@@ -231,8 +231,9 @@ class DashboardIT {
         page.click("Close");
 
         confirm("Restart");
-        eventually("the service restarts", () -> inspect("app", ".Spec.TaskTemplate.ForceUpdate")
-                .equals("1"));
+        eventually(
+                "the service restarts",
+                () -> inspect("app", ".Spec.TaskTemplate.ForceUpdate").equals("1"));
     }
 
     @Test

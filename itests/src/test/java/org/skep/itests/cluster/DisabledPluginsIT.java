@@ -155,8 +155,9 @@ class DisabledPluginsIT {
                         passphrase.toString());
         lateJoiner.skepd().start();
         swarm.joinWorker(lateJoiner);
-        eventually("the new node has applied the setting", () -> swarm.skep("plugin ps scratch")
-                .matches("(?s).*host2 +Disabled.*"));
+        eventually(
+                "the new node has applied the setting",
+                () -> swarm.skep("plugin ps scratch").matches("(?s).*host2 +Disabled.*"));
         assertStopped(lateJoiner);
 
         swarm.skep("network create -d overlay back");
@@ -164,17 +165,20 @@ class DisabledPluginsIT {
                 CREATE
                         + "db --network back --constraint node.hostname==host2 --mount src=data,dst=/d busybox sh -c 'echo rows >/d/index.html; exec httpd -f -h /d'");
         swarm.skep(CREATE + "app --network back --constraint node.hostname==host1 busybox sleep 9999");
-        eventually("the overlay network works", () -> manager.skep("task exec app.1 timeout 5 wget -qO- http://db/")
-                .out()
-                .contains("rows"));
+        eventually(
+                "the overlay network works",
+                () -> manager.skep("task exec app.1 timeout 5 wget -qO- http://db/")
+                        .out()
+                        .contains("rows"));
 
         swarm.skep(
                 "stack deploy --wait --resolve-image never -c " + composeFile("shop", "command: sleep 9999") + " shop");
         swarm.awaitRunning("shop_web", 1);
 
         swarm.skep("node promote host2");
-        eventually("the node is a manager", () -> SwarmFixture.managerStatus(manager, lateJoiner)
-                .equals("Reachable"));
+        eventually(
+                "the node is a manager",
+                () -> SwarmFixture.managerStatus(manager, lateJoiner).equals("Reachable"));
         eventually(
                 "the new manager serves commands",
                 () -> lateJoiner.skep("node ls").status() == 0);

@@ -33,8 +33,11 @@ abstract class EncryptedNetworkCases extends SharedSwarmCases {
 
     @BeforeAll
     void createNetworks() {
-        SwarmFixture.eventually("both hosts have a key", () -> hosts.all().stream()
-                .allMatch(host -> swarm.skep("node inspect " + host.name()).contains("\"PublicKey\"")));
+        SwarmFixture.eventually(
+                "both hosts have a key",
+                () -> hosts.all().stream()
+                        .allMatch(host ->
+                                swarm.skep("node inspect " + host.name()).contains("\"PublicKey\"")));
         swarm.skep("docker network create --opt encrypted --driver overlay safe");
         swarm.skep("network create --driver overlay open");
     }

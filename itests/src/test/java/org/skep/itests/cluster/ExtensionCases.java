@@ -78,8 +78,9 @@ abstract class ExtensionCases extends SharedSwarmCases {
         leader.skep("bundle stop org.skep.jobs").expectSuccess();
         leader.skep("service update --env-add VERSION=3 report").expectSuccess();
         leader.skep("bundle start org.skep.jobs").expectSuccess();
-        SwarmFixture.eventually("the plug-in has started", () -> swarm.skep("service explain report")
-                .contains("next run at"));
+        SwarmFixture.eventually(
+                "the plug-in has started",
+                () -> swarm.skep("service explain report").contains("next run at"));
 
         VirtualHost follower = swarm.followers().get(0);
         assertThat(follower.skep("service run --wait report").expectSuccess()).contains("report: run 1 succeeded");
@@ -87,8 +88,9 @@ abstract class ExtensionCases extends SharedSwarmCases {
                 .containsExactly(List.of("1", "Succeeded"));
         assertThat(follower.skep("service ps -q report").expectSuccess().lines())
                 .hasSize(1);
-        SwarmFixture.eventually("the run's output is in the log", () -> swarm.skep("service logs report")
-                .contains("report-written"));
+        SwarmFixture.eventually(
+                "the run's output is in the log",
+                () -> swarm.skep("service logs report").contains("report-written"));
     }
 
     private void assertFailedRunIsReported() {

@@ -147,8 +147,9 @@ class FeatureBundlesIT {
 
     private static void changeBundles(String action, VirtualHost... inOrder) throws IOException {
         for (VirtualHost host : inOrder) {
-            featureBundles().forEach(bundle -> host.skep("bundle " + action + " " + bundle)
-                    .expectSuccess());
+            featureBundles()
+                    .forEach(bundle ->
+                            host.skep("bundle " + action + " " + bundle).expectSuccess());
         }
     }
 }

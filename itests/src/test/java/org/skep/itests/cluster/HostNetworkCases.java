@@ -98,8 +98,10 @@ abstract class HostNetworkCases extends SharedSwarmCases {
 
         swarm.skep(create.formatted("host2"));
 
-        SwarmFixture.eventually("the task is rejected", () -> swarm.skep("service ps --no-trunc on-host2")
-                .contains("range 203.0.113.80/28 overlaps the range 203.0.113.64/27 of node host1"));
+        SwarmFixture.eventually(
+                "the task is rejected",
+                () -> swarm.skep("service ps --no-trunc on-host2")
+                        .contains("range 203.0.113.80/28 overlaps the range 203.0.113.64/27 of node host1"));
         assertThat(swarm.runningTasks("on-host2")).isEmpty();
 
         swarm.skep("service rm on-host1");
@@ -135,10 +137,11 @@ abstract class HostNetworkCases extends SharedSwarmCases {
 
     private void assertResponses(String version) {
         for (String address : List.of("192.0.2.17", "192.0.2.32")) {
-            SwarmFixture.eventually(address + " responds with " + version, () -> hosts.runExternally(
-                            new byte[0], "curl", "-fsm", "2", "--noproxy", "*", "http://" + address)
-                    .expectSuccess()
-                    .startsWith(version));
+            SwarmFixture.eventually(
+                    address + " responds with " + version,
+                    () -> hosts.runExternally(new byte[0], "curl", "-fsm", "2", "--noproxy", "*", "http://" + address)
+                            .expectSuccess()
+                            .startsWith(version));
         }
     }
 

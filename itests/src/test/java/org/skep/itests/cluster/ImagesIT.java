@@ -254,8 +254,9 @@ class ImagesIT {
         shell("docker tag web:v1 skep.internal/web:1; docker -H unix://%s/docker.sock push skep.internal/web:1"
                 .formatted(manager.state()));
         String[] login = swarm.skep("image credentials").strip().split(" ");
-        eventually("docker-registry listens", () -> shell(CURL + PEER_ADDRESS + "/v2/")
-                .equals("{}"));
+        eventually(
+                "docker-registry listens",
+                () -> shell(CURL + PEER_ADDRESS + "/v2/").equals("{}"));
 
         String copy = "skopeo --insecure-policy copy -q ";
         shell(copy
@@ -323,8 +324,9 @@ class ImagesIT {
         VirtualHost holder = hosts.get(2);
         VirtualHost other = hosts.get(3);
         holder.skep("node demote " + manager.name()).expectSuccess();
-        eventually("two managers are left", () -> SwarmFixture.managerStatus(holder, manager)
-                .isEmpty());
+        eventually(
+                "two managers are left",
+                () -> SwarmFixture.managerStatus(holder, manager).isEmpty());
         String archive = holder.home().resolve("web.tar").toString();
         holder.engine().docker("save", "-o", archive, "web:v1").expectSuccess();
         holder.skep("image load -t last-copy " + archive).expectSuccess();

@@ -93,8 +93,9 @@ class IngressIT {
     private void reportsAWrongTargetPort() {
         swarm.skep("service create --detach --name closed --route closed.test:81,tls=off web:v1");
         List<String> expected = List.of("closed.test", "No task accepts connections on port 81");
-        eventually("route ls names the port", () -> table(manager, "route ls", "Route", "Status")
-                .contains(expected));
+        eventually(
+                "route ls names the port",
+                () -> table(manager, "route ls", "Route", "Status").contains(expected));
         swarm.skep("service rm closed");
     }
 
@@ -103,13 +104,15 @@ class IngressIT {
         AtomicBoolean stop = new AtomicBoolean();
         CompletableFuture<List<String>> statuses = CompletableFuture.supplyAsync(() -> requestUntil(stop));
         try {
-            hosts.all().forEach(host -> host.skep("bundle stop org.skep.plugin.host")
-                    .expectSuccess());
+            hosts.all()
+                    .forEach(host ->
+                            host.skep("bundle stop org.skep.plugin.host").expectSuccess());
             swarm.skep("service update --detach --image web:v2 --update-order start-first --update-parallelism 2"
                     + " --update-monitor 100ms web");
             awaitBothTasks("v2");
-            hosts.all().forEach(host -> host.skep("bundle start org.skep.plugin.host")
-                    .expectSuccess());
+            hosts.all()
+                    .forEach(host ->
+                            host.skep("bundle start org.skep.plugin.host").expectSuccess());
             swarm.skep("service update --detach --route-add www.shop.test,redirect=shop.test web");
 
             String first = presentedCertificate();
@@ -133,9 +136,11 @@ class IngressIT {
     /** Restarts each daemon. */
     private void upgrade() {
         swarm.skep("swarm upgrade " + Distribution.unpack().archive("0.99.0", manager.home()));
-        SwarmFixture.awaitValue("both hosts are upgraded", Duration.ofMinutes(5), () -> Optional.of(
-                        table(manager, "swarm upgrade", "State", "Version"))
-                .filter(rows -> rows.stream().allMatch(List.of("Done", "0.99.0")::equals)));
+        SwarmFixture.awaitValue(
+                "both hosts are upgraded",
+                Duration.ofMinutes(5),
+                () -> Optional.of(table(manager, "swarm upgrade", "State", "Version"))
+                        .filter(rows -> rows.stream().allMatch(List.of("Done", "0.99.0")::equals)));
         swarm.awaitHealthy();
     }
 
@@ -146,8 +151,9 @@ class IngressIT {
         Path root = Files.writeString(manager.home().resolve("internal-ca.pem"), pem);
         String url = "https://" + DASHBOARD;
         eventually("skep ui prints the route", () -> swarm.skep("ui").startsWith(url + "/#"));
-        eventually("the dashboard requires a session", () -> status(root, url + "/me")
-                .equals("401"));
+        eventually(
+                "the dashboard requires a session",
+                () -> status(root, url + "/me").equals("401"));
 
         String token = swarm.skep("ui").strip().split("#")[1];
         assertThat(status(root, url + "/me", "-H", "Origin: https://other.test"))

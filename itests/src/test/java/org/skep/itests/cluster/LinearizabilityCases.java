@@ -37,9 +37,10 @@ abstract class LinearizabilityCases extends SharedSwarmCases {
                 history.stream().filter(o -> o.outcome() == Outcome.UNKNOWN).count();
         System.out.printf("%d operations, %d of them without a response%n", history.size(), unknown);
         assertThat(history.size() - unknown).as("operations with a response").isGreaterThan(100);
-        assertThat(LinearizabilityChecker.findViolation(history).map(operations -> operations.stream()
-                        .map(RegisterOperation::toString)
-                        .collect(Collectors.joining("\n", "seed " + seed + "\n", ""))))
+        assertThat(LinearizabilityChecker.findViolation(history)
+                        .map(operations -> operations.stream()
+                                .map(RegisterOperation::toString)
+                                .collect(Collectors.joining("\n", "seed " + seed + "\n", ""))))
                 .isEmpty();
     }
 

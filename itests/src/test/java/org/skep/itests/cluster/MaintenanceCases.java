@@ -162,9 +162,11 @@ abstract class MaintenanceCases extends SharedSwarmCases {
         try {
             for (VirtualHost via : List.of(swarm.followers().get(0), host)) {
                 // Port 80 is also closed until the proxy has started.
-                SwarmFixture.eventually(via + " reports the port", () -> via.skep("doctor " + host)
-                        .out()
-                        .contains("cannot connect to " + host.address() + " on port 443"));
+                SwarmFixture.eventually(
+                        via + " reports the port",
+                        () -> via.skep("doctor " + host)
+                                .out()
+                                .contains("cannot connect to " + host.address() + " on port 443"));
             }
         } finally {
             host.run("nft", "delete table inet test");
@@ -201,8 +203,9 @@ abstract class MaintenanceCases extends SharedSwarmCases {
                 "the node is reported", () -> findings(via, 1).contains("error node " + others.get(0) + ": "));
 
         others.get(1).unplug();
-        SwarmFixture.eventually("the quorum is reported", () -> findings(via, 1)
-                .contains("error managers : the quorum is lost: 1 of 3"));
+        SwarmFixture.eventually(
+                "the quorum is reported",
+                () -> findings(via, 1).contains("error managers : the quorum is lost: 1 of 3"));
         assertThat(via.skep("node logs self --tail 1").expectSuccess().lines()).hasSize(1);
     }
 

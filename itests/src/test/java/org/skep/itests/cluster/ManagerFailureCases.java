@@ -53,8 +53,10 @@ abstract class ManagerFailureCases extends SharedSwarmCases {
                 leader.skepd().kill();
                 writers.awaitProgress();
                 leader.skepd().start();
-                SwarmFixture.eventually(leader + " is a manager again", () -> Set.of("Reachable", "Leader")
-                        .contains(SwarmFixture.managerStatus(swarm.anyManager(), leader)));
+                SwarmFixture.eventually(
+                        leader + " is a manager again",
+                        () -> Set.of("Reachable", "Leader")
+                                .contains(SwarmFixture.managerStatus(swarm.anyManager(), leader)));
             }
             writers.stop();
             acknowledged = writers.acknowledged();

@@ -110,10 +110,11 @@ class MigrationIT {
 
     private void assertIngressWorks() {
         for (VirtualHost host : hosts.all()) {
-            eventually("port 8080 of " + host + " responds", () -> hosts.runExternally(
-                            new byte[0], "curl", "-fsm", "2", "http://" + host.address() + ":8080/")
-                    .expectSuccess()
-                    .startsWith("web v2"));
+            eventually(
+                    "port 8080 of " + host + " responds",
+                    () -> hosts.runExternally(new byte[0], "curl", "-fsm", "2", "http://" + host.address() + ":8080/")
+                            .expectSuccess()
+                            .startsWith("web v2"));
         }
     }
 

@@ -180,15 +180,17 @@ abstract class OrchestrationCases extends SharedSwarmCases {
     /** @return the leader that was killed during the update */
     private VirtualHost killLeaderDuringUpdate() {
         swarm.skep("service update --detach --image web:v2 web");
-        SwarmFixture.eventually("the first task is updated", () -> swarm.skep(
-                        "service ps --filter desired-state=running --format '{{.Image}}' web")
-                .contains("web:v2"));
+        SwarmFixture.eventually(
+                "the first task is updated",
+                () -> swarm.skep("service ps --filter desired-state=running --format '{{.Image}}' web")
+                        .contains("web:v2"));
         VirtualHost leader = swarm.leader();
         leader.skepd().kill();
         VirtualHost other =
                 hosts.all().stream().filter(host -> host != leader).findFirst().orElseThrow();
         SwarmFixture.eventually(
-                "the update is completed", () -> other.skep("service inspect --format '{{.UpdateStatus.State}}' web")
+                "the update is completed",
+                () -> other.skep("service inspect --format '{{.UpdateStatus.State}}' web")
                         .out()
                         .strip()
                         .equals("completed"));
@@ -207,8 +209,9 @@ abstract class OrchestrationCases extends SharedSwarmCases {
                 .hasSize(2);
         assertThat(tasksByNode("web")).hasSize(2);
         swarm.skep("swarm rebalance --max-parallel 1");
-        SwarmFixture.eventually("each node has two tasks", () -> tasksByNode("web")
-                .equals(Map.of("host1", 2L, "host2", 2L, "host3", 2L)));
+        SwarmFixture.eventually(
+                "each node has two tasks",
+                () -> tasksByNode("web").equals(Map.of("host1", 2L, "host2", 2L, "host3", 2L)));
         assertThat(swarm.skep("swarm rebalance --dry-run")).doesNotContain("web.");
     }
 
@@ -216,8 +219,9 @@ abstract class OrchestrationCases extends SharedSwarmCases {
     void backsOffRestartsOfCrashingTask() {
         swarm.skep("service create --detach --name crash --restart-delay 0s busybox false");
 
-        SwarmFixture.eventually("service ps reports a crash loop", () -> swarm.skep("service ps --no-trunc crash")
-                .contains("crash loop, next try in"));
+        SwarmFixture.eventually(
+                "service ps reports a crash loop",
+                () -> swarm.skep("service ps --no-trunc crash").contains("crash loop, next try in"));
         SwarmFixture.eventually(
                 "service explain reports the crash loop between two attempts",
                 () -> swarm.skep("service explain crash").contains("crash loop"));
@@ -251,8 +255,10 @@ abstract class OrchestrationCases extends SharedSwarmCases {
         sick.engine().freeze();
         try {
             swarm.skep("service create --detach --name new" + options);
-            SwarmFixture.eventually("node ls names the problem", () -> swarm.skep("node ls")
-                    .matches("(?s).*host3 +Ready[^\n]*the docker runtime does not respond.*"));
+            SwarmFixture.eventually(
+                    "node ls names the problem",
+                    () -> swarm.skep("node ls")
+                            .matches("(?s).*host3 +Ready[^\n]*the docker runtime does not respond.*"));
 
             swarm.awaitRunning("new", 3, sick);
             assertThat(swarm.skep("service ps --no-trunc new")).contains("the node cannot start tasks");
@@ -274,8 +280,10 @@ abstract class OrchestrationCases extends SharedSwarmCases {
                 "service create --name web --mode global --update-order start-first --update-monitor 100ms --update-delay 1h"
                         + " --publish mode=host,published=8081,target=80 --stop-signal KILL web:v1");
         swarm.skep("service update --detach --image web:v2 web");
-        SwarmFixture.eventually("service explain reports the fallback", () -> swarm.skep("service explain web")
-                .contains("old tasks stop first where new ones fit on no other node"));
+        SwarmFixture.eventually(
+                "service explain reports the fallback",
+                () -> swarm.skep("service explain web")
+                        .contains("old tasks stop first where new ones fit on no other node"));
         swarm.skep("service update --detach --update-delay 0s web");
         swarm.skep("service wait web --timeout 60s");
         assertThat(swarm.skep("service ps --filter desired-state=running --format '{{.Image}}' web")
@@ -314,9 +322,10 @@ abstract class OrchestrationCases extends SharedSwarmCases {
         runWhileTheLeaderStalls(batch);
 
         assertThat(swarm.skep("service ls -q").lines()).hasSize(1000);
-        SwarmFixture.eventually("the last service reports why it is pending", () -> swarm.skep(
-                        "service ps --no-trunc --format '{{.Error}}' s999")
-                .contains("scheduling constraints not satisfied on 3 nodes"));
+        SwarmFixture.eventually(
+                "the last service reports why it is pending",
+                () -> swarm.skep("service ps --no-trunc --format '{{.Error}}' s999")
+                        .contains("scheduling constraints not satisfied on 3 nodes"));
         swarm.skep("service rm s0 s1 s2");
         String removal = IntStream.range(3, 1000)
                 .mapToObj(i -> "service rm s%d%n".formatted(i))

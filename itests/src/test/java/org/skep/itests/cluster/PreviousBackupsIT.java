@@ -45,8 +45,10 @@ class PreviousBackupsIT {
         current.skepd().awaitReady();
         current.skep("swarm restore -f " + file).expectSuccess();
         current.skep("volume restore -f data --to host2").expectSuccess();
-        SwarmFixture.eventually("the task has the data", () -> current.skep("task exec db.1 cat /data/rows")
-                .expectSuccess()
-                .contains("saved"));
+        SwarmFixture.eventually(
+                "the task has the data",
+                () -> current.skep("task exec db.1 cat /data/rows")
+                        .expectSuccess()
+                        .contains("saved"));
     }
 }

@@ -126,8 +126,9 @@ class RebuildIT {
             for (VirtualHost host : List.of(newManager, newWorker)) {
                 assertThat(orders(host)).isGreaterThanOrEqualTo(ordersBefore);
                 assertThat(shell(host, CERTIFICATE)).isEqualTo(certificate);
-                SwarmFixture.eventually(host + " runs the plug-in", () -> skep(host, "bundle ls")
-                        .contains("scratch"));
+                SwarmFixture.eventually(
+                        host + " runs the plug-in",
+                        () -> skep(host, "bundle ls").contains("scratch"));
             }
             assertThat(SwarmFixture.runningTasks(newManager, "tools_idle"))
                     .as("the Compose project of the old manager")
@@ -188,9 +189,11 @@ class RebuildIT {
 
     /** No new host has the name of the agent's volume, so the restore waits for these commands. */
     private void renameAgentVolume(CompletableFuture<String> restore) {
-        SwarmFixture.awaitValue("the task names the remedy", TIMEOUT, () -> Optional.of(
-                        newManager.skep("service ps --no-trunc agent").out())
-                .filter(tasks -> restore.isDone() || tasks.contains("volume restore NEW --from logs-host1")));
+        SwarmFixture.awaitValue(
+                "the task names the remedy",
+                TIMEOUT,
+                () -> Optional.of(newManager.skep("service ps --no-trunc agent").out())
+                        .filter(tasks -> restore.isDone() || tasks.contains("volume restore NEW --from logs-host1")));
         assertThat(restore).isNotDone();
         skep(newManager, "volume create logs-host4");
         skep(newManager, "volume restore -f logs-host4 --from logs-host1 --target offsite --to host4");
@@ -224,11 +227,13 @@ class RebuildIT {
     }
 
     private int orders(VirtualHost host) {
-        return SwarmFixture.awaitValue(host + " serves the shop", () -> Pattern.compile("Honey: (\\d+) ordered")
-                        .matcher(shell(host, curl + SHOP))
-                        .results()
-                        .map(match -> Integer.valueOf(match.group(1)))
-                        .findFirst())
+        return SwarmFixture.awaitValue(
+                        host + " serves the shop",
+                        () -> Pattern.compile("Honey: (\\d+) ordered")
+                                .matcher(shell(host, curl + SHOP))
+                                .results()
+                                .map(match -> Integer.valueOf(match.group(1)))
+                                .findFirst())
                 .orElseThrow();
     }
 

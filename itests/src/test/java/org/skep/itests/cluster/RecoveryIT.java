@@ -49,10 +49,12 @@ class RecoveryIT {
         assertThat(SwarmFixture.table(survivor, "config ls", "Name"))
                 .containsExactly(List.of("after"), List.of("kept"));
         // A new leader gives every node a grace period of 30 seconds, not counting its own pauses.
-        SwarmFixture.awaitValue("all tasks run on the remaining nodes", Duration.ofMinutes(2), () -> Optional.of(
-                        SwarmFixture.runningTasks(survivor, "lasting"))
-                .filter(tasks -> tasks.size() == 4)
-                .filter(tasks -> tasks.stream().allMatch(t -> t.endsWith("@host3") || t.endsWith("@host4"))));
+        SwarmFixture.awaitValue(
+                "all tasks run on the remaining nodes",
+                Duration.ofMinutes(2),
+                () -> Optional.of(SwarmFixture.runningTasks(survivor, "lasting"))
+                        .filter(tasks -> tasks.size() == 4)
+                        .filter(tasks -> tasks.stream().allMatch(t -> t.endsWith("@host3") || t.endsWith("@host4"))));
 
         // The former managers do no harm when they restart, and can join again.
         for (VirtualHost lost : List.of(hosts.get(1), hosts.get(2))) {

@@ -73,9 +73,11 @@ abstract class ReleaseCases extends SharedSwarmCases {
         assertThat(swarm.awaitRunning("shop_web", 3)).isEqualTo(tasks);
         assertThat(table(client, "service ls", "Name")).containsExactly(List.of("shop_web"));
         assertThat(results()).containsExactly("Succeeded", "Rolled back", "Succeeded");
-        eventually("an alert names the cause", () -> client.skep("alert ls --no-trunc")
-                .out()
-                .contains("Release 2 of stack shop (by local) was rolled back: shop_web"));
+        eventually(
+                "an alert names the cause",
+                () -> client.skep("alert ls --no-trunc")
+                        .out()
+                        .contains("Release 2 of stack shop (by local) was rolled back: shop_web"));
     }
 
     private void rollsBackAfterFailedPreStartStep() {
@@ -146,8 +148,9 @@ abstract class ReleaseCases extends SharedSwarmCases {
                 .filter(task -> !old.contains(task))
                 .findFirst()
                 .orElseThrow();
-        eventually("the explanation names the port", () -> swarm.skep("service explain late")
-                .contains("waiting for the canaries to respond on port 80"));
+        eventually(
+                "the explanation names the port",
+                () -> swarm.skep("service explain late").contains("waiting for the canaries to respond on port 80"));
         eventually(
                 "the new path has a password, and the old route's prefix",
                 () -> get("late.test", "/app/admin/page", "ann:wrong").contains("password is required")
@@ -155,8 +158,10 @@ abstract class ReleaseCases extends SharedSwarmCases {
 
         assertThat(swarm.runningTasks("late")).containsAll(old);
         try (StreamingCommand promote = new StreamingCommand(client, "service promote late")) {
-            eventually("the command reports the wait", () -> promote.errorLines().stream()
-                    .anyMatch(line -> line.contains("waiting for the canaries to respond on port 80")));
+            eventually(
+                    "the command reports the wait",
+                    () -> promote.errorLines().stream()
+                            .anyMatch(line -> line.contains("waiting for the canaries to respond on port 80")));
             swarm.skep("task exec " + canary.substring(0, canary.indexOf('@')) + " touch /listen");
             assertThat(promote.awaitExit()).as("%s", promote.errorLines()).isZero();
         }
@@ -182,8 +187,9 @@ abstract class ReleaseCases extends SharedSwarmCases {
     }
 
     private void awaitProtected() {
-        eventually("the added host name has the old tasks' password", () -> get("added.test", "/before", "ann:wrong")
-                .contains("password is required"));
+        eventually(
+                "the added host name has the old tasks' password",
+                () -> get("added.test", "/before", "ann:wrong").contains("password is required"));
         String url = "http://" + client.address() + "/{before,during}";
         eventually(
                 "both paths require a password",

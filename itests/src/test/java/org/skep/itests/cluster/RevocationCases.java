@@ -49,8 +49,9 @@ abstract class RevocationCases {
         for (VirtualHost manager : swarm.managers()) {
             // This command opens the dashboard's port.
             manager.skep("ui").expectSuccess();
-            eventually("the session works on " + manager, () -> request(manager, "/me")
-                    .startsWith("HTTP/1.1 204"));
+            eventually(
+                    "the session works on " + manager,
+                    () -> request(manager, "/me").startsWith("HTTP/1.1 204"));
             Process command = new ProcessBuilder(manager.command(ssh("echo started; events"))).start();
             commands.add(command);
             assertThat(command.inputReader().readLine()).isEqualTo("started");

@@ -35,9 +35,11 @@ class RolesIT {
     @AfterEach
     void restoreRoles() {
         hosts.restoreAll();
-        VirtualHost manager = SwarmFixture.awaitValue("a manager", () -> hosts.all().stream()
-                        .filter(host -> SwarmFixture.leader(host).isPresent())
-                        .findFirst())
+        VirtualHost manager = SwarmFixture.awaitValue(
+                        "a manager",
+                        () -> hosts.all().stream()
+                                .filter(host -> SwarmFixture.leader(host).isPresent())
+                                .findFirst())
                 .orElseThrow();
         for (VirtualHost host : hosts.all()) {
             boolean shouldBeManager = swarm.managers().contains(host);
@@ -64,12 +66,14 @@ class RolesIT {
             for (int round = 0; round < ROUNDS; round++) {
                 long begin = System.nanoTime();
                 swarm.skep("node promote " + node);
-                SwarmFixture.eventually(node + " is reachable", () -> SwarmFixture.managerStatus(hosts.get(1), node)
-                        .equals("Reachable"));
+                SwarmFixture.eventually(
+                        node + " is reachable",
+                        () -> SwarmFixture.managerStatus(hosts.get(1), node).equals("Reachable"));
                 promotions.accept((System.nanoTime() - begin) / 1_000_000);
                 swarm.skep("node demote " + node);
-                SwarmFixture.eventually(node + " is a worker", () -> SwarmFixture.managerStatus(hosts.get(1), node)
-                        .isEmpty());
+                SwarmFixture.eventually(
+                        node + " is a worker",
+                        () -> SwarmFixture.managerStatus(hosts.get(1), node).isEmpty());
             }
             writers.awaitProgress();
         }
@@ -147,8 +151,9 @@ class RolesIT {
         VirtualHost lost = swarm.followers().get(0);
         VirtualHost remaining = swarm.followers().get(1);
         lost.powerOff();
-        SwarmFixture.eventually("the lost manager is unreachable", () -> SwarmFixture.managerStatus(leader, lost)
-                .equals("Unreachable"));
+        SwarmFixture.eventually(
+                "the lost manager is unreachable",
+                () -> SwarmFixture.managerStatus(leader, lost).equals("Unreachable"));
 
         assertRejected(leader, "node demote " + remaining, "2 are needed");
         assertRejected(leader, "node rm --force " + remaining, remaining.name());

@@ -92,8 +92,9 @@ abstract class RouteTrafficCases extends SharedSwarmCases {
                         "ann:hunter2\r\nbob:$apr1$jdKYCiPJ$wU6iuU61dz1pUUcMtrM6I1\r\n",
                         SwarmFixture.TIMEOUT)
                 .expectSuccess();
-        eventually("the password works", () -> status(node, "/cgi-bin/who", "-uann:hunter2")
-                .equals("200"));
+        eventually(
+                "the password works",
+                () -> status(node, "/cgi-bin/who", "-uann:hunter2").equals("200"));
         assertThat(status(node, "/cgi-bin/who", "-ubob:hunter3")).isEqualTo("200");
         assertThat(status(node, "/cgi-bin/who")).isEqualTo("401");
         assertThat(status(node, "/x/../%63gi-bin/who")).isEqualTo("400");
@@ -103,10 +104,12 @@ abstract class RouteTrafficCases extends SharedSwarmCases {
         for (VirtualHost host : hosts.all()) {
             assertThat(status(host, "/missing?key=hunter2")).isEqualTo("404");
             // The proxy may log a request after the client has received the response.
-            eventually("the request to " + host + " is logged", () -> via.skep("route logs --status 404 " + SITE)
-                    .out()
-                    .lines()
-                    .anyMatch(line -> line.contains("Z " + host.name() + " ") && line.contains("/missing")));
+            eventually(
+                    "the request to " + host + " is logged",
+                    () -> via.skep("route logs --status 404 " + SITE)
+                            .out()
+                            .lines()
+                            .anyMatch(line -> line.contains("Z " + host.name() + " ") && line.contains("/missing")));
         }
         List<String> lines = via.skep("route logs --since 5m --status 404 " + SITE).lines().stream()
                 .filter(line -> line.contains("/missing"))
@@ -139,10 +142,11 @@ abstract class RouteTrafficCases extends SharedSwarmCases {
                 .expectSuccess();
         Matcher cookie = Pattern.compile("skep-session=[\\w-]+").matcher(headers);
         assertThat(cookie.find()).as(headers).isTrue();
-        eventually("the history has all series of the service", () -> table(
-                        follower, "service top --history web", "Metric")
-                .toString()
-                .equals("[[cpu], [errors], [memory], [p95], [requests]]"));
+        eventually(
+                "the history has all series of the service",
+                () -> table(follower, "service top --history web", "Metric")
+                        .toString()
+                        .equals("[[cpu], [errors], [memory], [p95], [requests]]"));
 
         // Without the site, nothing but the stored history has its errors.
         swarm.skep("service update --detach --route-rm " + SITE + ":80,tls=off --route-rm " + SITE
@@ -155,9 +159,17 @@ abstract class RouteTrafficCases extends SharedSwarmCases {
                 "the restarted manager has the errors",
                 () -> table(follower, "service top --history web", "Metric", "Max").stream()
                         .anyMatch(row -> row.toString().matches("\\[errors, [1-9].*")));
-        eventually("the session works on the other manager", () -> follower.run(
-                        "curl", "-s", "--noproxy", "*", "-b", cookie.group(), UI + "/panels?page=service&subject=web")
-                .out()
-                .contains("Revision 2"));
+        eventually(
+                "the session works on the other manager",
+                () -> follower.run(
+                                "curl",
+                                "-s",
+                                "--noproxy",
+                                "*",
+                                "-b",
+                                cookie.group(),
+                                UI + "/panels?page=service&subject=web")
+                        .out()
+                        .contains("Revision 2"));
     }
 }

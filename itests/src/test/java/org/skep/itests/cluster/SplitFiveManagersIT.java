@@ -43,8 +43,9 @@ class SplitFiveManagersIT {
         swarm.leader(old);
         joined.skepd().start();
         SwarmFixture.join(joined, oldManager, "manager");
-        eventually("the old side has a new manager", () -> SwarmFixture.managerStatus(oldManager, joined)
-                .equals("Reachable"));
+        eventually(
+                "the old side has a new manager",
+                () -> SwarmFixture.managerStatus(oldManager, joined).equals("Reachable"));
         oldManager.skep("node demote " + forced).expectSuccess();
         eventually(
                 "the old side has removed the forced manager",

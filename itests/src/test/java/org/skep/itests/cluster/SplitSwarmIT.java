@@ -33,8 +33,9 @@ class SplitSwarmIT {
 
         old.forEach(host -> host.skepd().launch());
         old.forEach(host -> host.skepd().awaitReady());
-        eventually("the worker is on the old side", () -> SwarmFixture.status(old.get(0), worker)
-                .equals("Ready"));
+        eventually(
+                "the worker is on the old side",
+                () -> SwarmFixture.status(old.get(0), worker).equals("Ready"));
         swarm.createSecret("old-side", "only on the old side");
 
         // The managers of the two sides still cannot reach each other.

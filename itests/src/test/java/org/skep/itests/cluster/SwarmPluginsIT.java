@@ -58,8 +58,11 @@ class SwarmPluginsIT {
         lateJoiner.skepd().start();
         lateJoiner.skep("bundle install " + JAR).expectSuccess();
         swarm.joinWorker(lateJoiner);
-        SwarmFixture.eventually("the conflicting bundle is reported", () -> nodeStatuses().stream()
-                .anyMatch(place -> place.startsWith("host4 Failed " + BUNDLE + " is already installed on this node")));
+        SwarmFixture.eventually(
+                "the conflicting bundle is reported",
+                () -> nodeStatuses().stream()
+                        .anyMatch(place ->
+                                place.startsWith("host4 Failed " + BUNDLE + " is already installed on this node")));
         lateJoiner.skep("bundle uninstall " + BUNDLE).expectSuccess();
         awaitActiveOnAllNodes();
         Set<String> tasks = swarm.awaitRunning("user", 4);
@@ -79,8 +82,9 @@ class SwarmPluginsIT {
         // On a busy machine the restart can take so long that the node's task is replaced.
         tasks = swarm.awaitRunning("user", 4);
         swarm.skep("plugin rm scratch");
-        SwarmFixture.eventually("the plug-in is removed from all nodes", () -> hosts.all().stream()
-                .allMatch(host -> version(host).isEmpty() && countFiles(host) == 0));
+        SwarmFixture.eventually(
+                "the plug-in is removed from all nodes",
+                () -> hosts.all().stream().allMatch(host -> version(host).isEmpty() && countFiles(host) == 0));
         assertThat(swarm.runningTasks("user")).as("no task was replaced").isEqualTo(tasks);
         swarm.skep("service rm user");
     }
@@ -104,18 +108,22 @@ class SwarmPluginsIT {
                 "the data is recorded", () -> swarm.skep("volume ls").contains("host4"));
         swarm.skep("service update --constraint-rm node.hostname==host4 db");
         swarm.skep("node drain --wait host4");
-        SwarmFixture.eventually("the task waits", () -> swarm.skep("service ps --no-trunc db")
-                .contains("the data of volume data is on node host4, which is drained"));
+        SwarmFixture.eventually(
+                "the task waits",
+                () -> swarm.skep("service ps --no-trunc db")
+                        .contains("the data of volume data is on node host4, which is drained"));
         assertRejected("volume move data --to host1", "does not manage the data");
 
         swarm.skep("volume update data --start-empty");
         swarm.awaitRunning("db", 1);
-        SwarmFixture.eventually("the new data is recorded", () -> swarm.skep("volume ls")
-                .matches("(?s).* host[123] .*outdated data on host4.*"));
+        SwarmFixture.eventually(
+                "the new data is recorded",
+                () -> swarm.skep("volume ls").matches("(?s).* host[123] .*outdated data on host4.*"));
         swarm.skep("node update --availability active host4");
         swarm.skep("volume update data --use-node host4");
         SwarmFixture.eventually(
-                "the task returns to its data", () -> swarm.skep("service ps --filter desired-state=running db")
+                "the task returns to its data",
+                () -> swarm.skep("service ps --filter desired-state=running db")
                         .matches("(?s).* host4 +Running +Running .*"));
         swarm.skep("service rm db");
     }
@@ -128,8 +136,9 @@ class SwarmPluginsIT {
     }
 
     private static void awaitActiveOnAllNodes() {
-        SwarmFixture.eventually("the plug-in runs on all nodes", () -> nodeStatuses().stream()
-                .allMatch(place -> place.matches("host\\d Running ")));
+        SwarmFixture.eventually(
+                "the plug-in runs on all nodes",
+                () -> nodeStatuses().stream().allMatch(place -> place.matches("host\\d Running ")));
     }
 
     private static List<String> nodeStatuses() {

@@ -27,8 +27,9 @@ class SwarmkitIT {
                 swarmctl("cluster inspect default | sed -n 's/ *Worker: //p'").strip();
         assertThat(run(manager, "cat log")).doesNotContain(token);
         run(worker, "swarmd --join-addr " + manager.address() + ":4242 --join-token " + token + " >log 2>&1 &");
-        eventually("the worker has joined", () -> run(worker, "test -S swarmkitstate/swarmd.sock; cat log")
-                .contains("joined"));
+        eventually(
+                "the worker has joined",
+                () -> run(worker, "test -S swarmkitstate/swarmd.sock; cat log").contains("joined"));
 
         swarmctl("service create --name web --image web:v1 --update-monitor 1s");
         swarmctl("service update web --replicas 2");

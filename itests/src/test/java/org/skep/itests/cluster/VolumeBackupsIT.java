@@ -59,12 +59,16 @@ class VolumeBackupsIT {
             SwarmFixture.eventually(
                     "host2 is down", () -> SwarmFixture.status(manager, worker).equals("Down"));
             assertThat(manager.skep("volume restore -f data").expect(1).err()).contains("host2, which is down");
-            SwarmFixture.eventually("the advice names the backup", () -> swarm.skep("service explain db")
-                    .matches("(?s).*newest backup \\(from [0-9T:-]+Z\\), run \"volume restore data --to NODE\".*"));
+            SwarmFixture.eventually(
+                    "the advice names the backup",
+                    () -> swarm.skep("service explain db")
+                            .matches(
+                                    "(?s).*newest backup \\(from [0-9T:-]+Z\\), run \"volume restore data --to NODE\".*"));
             swarm.skep("volume update data --start-empty");
             swarm.awaitRunning("db", 1, worker);
-            SwarmFixture.eventually("the volume records its node", () -> swarm.skep("volume ls --format {{.Nodes}}")
-                    .contains("host1"));
+            SwarmFixture.eventually(
+                    "the volume records its node",
+                    () -> swarm.skep("volume ls --format {{.Nodes}}").contains("host1"));
             swarm.skep("volume backup data --keep-last 1");
             assertThat(manager.skep("volume restore -f data").expect(1).err()).contains(snapshot, "--snapshot");
             swarm.skep("volume restore -f data --to host1 --snapshot " + snapshot);
@@ -88,8 +92,9 @@ class VolumeBackupsIT {
                 + " --mount type=volume,source=data,target=/data busybox sleep 90013");
         swarm.awaitRunning("db", 1, manager);
         swarm.skep("task exec db.1 sh -c 'echo first >/data/rows && chown -R 70 /data'");
-        SwarmFixture.eventually("the volume records its node", () -> swarm.skep("volume inspect data")
-                .contains("host2"));
+        SwarmFixture.eventually(
+                "the volume records its node",
+                () -> swarm.skep("volume inspect data").contains("host2"));
     }
 
     private void backUpOverSftp() throws IOException {

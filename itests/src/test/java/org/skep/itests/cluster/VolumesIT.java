@@ -123,8 +123,9 @@ class VolumesIT {
     @Test
     void taskStaysWithItsBindDirectoryUntilTheUserChoosesACopy() {
         Path directory = manager.home().resolve("bound");
-        hosts.all().forEach(host -> host.run("sh", "-c", "mkdir -p $0 && mount -t tmpfs own $0", directory.toString())
-                .expectSuccess());
+        hosts.all()
+                .forEach(host -> host.run("sh", "-c", "mkdir -p $0 && mount -t tmpfs own $0", directory.toString())
+                        .expectSuccess());
         String data = directory.resolve("data").toString();
         String write = "mkdir $0 && echo rows >$0/f";
         first.run("sh", "-c", write, data).expectSuccess();
@@ -153,9 +154,19 @@ class VolumesIT {
     void existingVolumeKeepsTheDeviceThatTheEnginesReport() {
         String shared = manager.home().resolve("shared").toString();
         manager.run("sh", "-c", "mkdir $0 && echo rows >$0/f", shared).expectSuccess();
-        List.of(first, second).forEach(host -> host.engine()
-                .docker("volume", "create", "-o", "type=none", "-o", "o=bind", "-o", "device=" + shared, "files")
-                .expectSuccess());
+        List.of(first, second)
+                .forEach(host -> host.engine()
+                        .docker(
+                                "volume",
+                                "create",
+                                "-o",
+                                "type=none",
+                                "-o",
+                                "o=bind",
+                                "-o",
+                                "device=" + shared,
+                                "files")
+                        .expectSuccess());
 
         swarm.skep("service create -q --name app --mount src=files,dst=/d" + IDLE);
 

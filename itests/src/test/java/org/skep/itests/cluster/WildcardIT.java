@@ -53,19 +53,24 @@ class WildcardIT {
                     + " dns-provider=rfc2136 dns-resolvers=127.0.0.1 " + OPTIONS + KEY.replace('c', 'd'));
             swarm.skep("service create --detach --replicas 0 --name web"
                     + " --route '*.shop.test,redirect=other.test,tls=acme' x true");
-            eventually("the wrong key is reported", () -> swarm.skep("route ls")
-                    .contains("rfc2136 cannot add the TXT record _acme-challenge.shop.test."));
+            eventually(
+                    "the wrong key is reported",
+                    () -> swarm.skep("route ls")
+                            .contains("rfc2136 cannot add the TXT record _acme-challenge.shop.test."));
 
             swarm.skep("plugin set ingress " + OPTIONS + KEY);
             swarm.skep("certificate renew '*.shop.test'");
-            eventually("the wildcard is served", () -> redirect(root, "a.shop.test")
-                    .equals("https://other.test/"));
-            eventually("the record is removed", () -> query("TXT", "_acme-challenge.shop.test")
-                    .isEmpty());
+            eventually(
+                    "the wildcard is served",
+                    () -> redirect(root, "a.shop.test").equals("https://other.test/"));
+            eventually(
+                    "the record is removed",
+                    () -> query("TXT", "_acme-challenge.shop.test").isEmpty());
 
             swarm.skep("service update --detach --route-add www.shop.test,redirect=exact.test,tls=acme web");
-            eventually("the exact route wins", () -> redirect(root, "www.shop.test")
-                    .equals("https://exact.test/"));
+            eventually(
+                    "the exact route wins",
+                    () -> redirect(root, "www.shop.test").equals("https://exact.test/"));
             assertThat(table(host, "route ls", "Status")).containsOnly(List.of("Ready"));
             assertThat(swarm.skep("certificate ls")).contains("*.shop.test").doesNotContain("www");
             assertThat(host.run("grep", "-rlF", KEY, host.state().toString()).out())

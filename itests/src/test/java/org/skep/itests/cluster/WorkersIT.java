@@ -73,8 +73,9 @@ class WorkersIT {
     }
 
     private void awaitDown() {
-        SwarmFixture.eventually(worker + " is down", () -> SwarmFixture.status(swarm.anyManager(), worker)
-                .equals("Down"));
+        SwarmFixture.eventually(
+                worker + " is down",
+                () -> SwarmFixture.status(swarm.anyManager(), worker).equals("Down"));
     }
 
     private void awaitOneProcessForEachTask() {
@@ -172,13 +173,17 @@ class WorkersIT {
     private static void awaitVersion(String version, int hostCount) {
         // All hosts download and unpack a large archive at the same time.
         SwarmFixture.awaitValue(
-                "all hosts have fetched the release", Duration.ofMinutes(5), () -> Optional.of(versions("Fetching"))
-                        .filter(List::isEmpty));
+                "all hosts have fetched the release",
+                Duration.ofMinutes(5),
+                () -> Optional.of(versions("Fetching")).filter(List::isEmpty));
         for (int number = 1; number <= hostCount; number++) {
             int count = number;
-            SwarmFixture.awaitValue(count + " hosts run " + version, Duration.ofMinutes(5), () -> Optional.of(
-                            versions("Done"))
-                    .filter(done -> done.stream().filter(version::equals).count() >= count));
+            SwarmFixture.awaitValue(
+                    count + " hosts run " + version,
+                    Duration.ofMinutes(5),
+                    () -> Optional.of(versions("Done"))
+                            .filter(done ->
+                                    done.stream().filter(version::equals).count() >= count));
         }
     }
 
@@ -247,8 +252,11 @@ class WorkersIT {
     void workersSwitchManagersWithoutRestartingTasks() {
         for (VirtualHost manager : swarm.managers()) {
             manager.skepd().kill();
-            SwarmFixture.eventually("workers are ready", () -> swarm.workers().stream()
-                    .allMatch(node -> SwarmFixture.status(swarm.leader(), node).equals("Ready")));
+            SwarmFixture.eventually(
+                    "workers are ready",
+                    () -> swarm.workers().stream()
+                            .allMatch(node ->
+                                    SwarmFixture.status(swarm.leader(), node).equals("Ready")));
             manager.skepd().start();
             swarm.awaitHealthy();
         }

@@ -83,8 +83,11 @@ class RunningTasksIT {
             return script.transcript();
         } finally {
             hosts.all().forEach(orchestrator::leave);
-            eventually("the containers are removed", () -> hosts.all().stream()
-                    .allMatch(host -> host.engine().docker("ps", "-aq").out().isEmpty()));
+            eventually(
+                    "the containers are removed",
+                    () -> hosts.all().stream()
+                            .allMatch(host ->
+                                    host.engine().docker("ps", "-aq").out().isEmpty()));
             worker.engine().docker("volume", "prune", "--all", "--force").expectSuccess();
         }
     }

@@ -61,9 +61,10 @@ record TaskScenario(ScriptRunner script, VirtualHost host, VirtualHost peer, Lis
         script.awaitReplicas("peer", "1/1");
         script.awaitReplicas("public", "1/1");
         names.forEach(name -> script.awaitReplicas(name, "1/1"));
-        eventually("the peer is reachable", () -> exec(
-                        "public", "timeout 2 wget -qO- http://$(ping -c 1 peer | sed -n 's/.*(\\(.*\\)):.*/\\1/p')/")
-                .contains("web v1"));
+        eventually(
+                "the peer is reachable",
+                () -> exec("public", "timeout 2 wget -qO- http://$(ping -c 1 peer | sed -n 's/.*(\\(.*\\)):.*/\\1/p')/")
+                        .contains("web v1"));
         names.parallelStream().forEach(this::recordTask);
 
         HostSetting.applyFirewallRule(settings, host);
@@ -72,8 +73,12 @@ record TaskScenario(ScriptRunner script, VirtualHost host, VirtualHost peer, Lis
         script.transcript().add("host port", List.of(status == 0 ? "open" : "closed"));
         HostSetting.runScript(host, "reset", settings);
 
-        recordOutcomes("docker stop", names, () -> names.parallelStream()
-                .forEach(name -> host.engine().docker("stop", container(name)).expectSuccess()));
+        recordOutcomes(
+                "docker stop",
+                names,
+                () -> names.parallelStream()
+                        .forEach(name ->
+                                host.engine().docker("stop", container(name)).expectSuccess()));
         names.forEach(name -> script.run("service update --detach --force " + name));
         names.forEach(name -> script.awaitUpdate(name, "completed"));
         names.forEach(name -> script.awaitReplicas(name, "1/1"));

@@ -60,7 +60,7 @@ final class FailureDiagnostics {
             if (line.matches(TIMESTAMPED_LINE) || entries.isEmpty()) {
                 entries.add(new ArrayList<>());
             }
-            entries.get(entries.size() - 1).add(line);
+            entries.getLast().add(line);
         });
         return entries.stream()
                 .map(lines -> new Entry(

@@ -128,8 +128,9 @@ class HostsIT {
         await("the host is busy").atMost(Duration.ofSeconds(20)).until(() -> countBusyProcesses(one) > 0);
 
         one.stopCpuLoad();
-        await("the host is idle").atMost(Duration.ofSeconds(20)).untilAsserted(() -> assertThat(countBusyProcesses(one))
-                .isZero());
+        await("the host is idle")
+                .atMost(Duration.ofSeconds(20))
+                .untilAsserted(() -> assertThat(countBusyProcesses(one)).isZero());
     }
 
     private static long countBusyProcesses(VirtualHost host) {
@@ -159,10 +160,11 @@ class HostsIT {
         assertThat(one.skep("version").status()).isZero();
 
         one.skepd().freeze();
-        await("the daemon is suspended").atMost(Duration.ofSeconds(20)).until(() -> one.run(
-                        "sh", "-c", "cat /proc/*/stat | grep -c ' T '")
-                .out()
-                .equals("1\n"));
+        await("the daemon is suspended")
+                .atMost(Duration.ofSeconds(20))
+                .until(() -> one.run("sh", "-c", "cat /proc/*/stat | grep -c ' T '")
+                        .out()
+                        .equals("1\n"));
 
         one.skepd().thaw();
         assertThat(one.skep("version").status()).isZero();

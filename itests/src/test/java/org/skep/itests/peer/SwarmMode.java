@@ -34,8 +34,10 @@ public final class SwarmMode extends OrchestratorDriver {
 
     @Override
     public void writeMany(VirtualHost via, String prefix, int sessions, int writesPerSession) {
-        ParallelSessions.run(sessions, session -> createConfigs(via, prefix + "-" + session, writesPerSession)
-                .expectSuccess());
+        ParallelSessions.run(
+                sessions,
+                session -> createConfigs(via, prefix + "-" + session, writesPerSession)
+                        .expectSuccess());
     }
 
     /** Creates configs over one connection. */

@@ -86,8 +86,10 @@ record ConfigOnlyNetwork(Network config) {
     }
 
     private static void removeIfPresent(DockerClient engine, String name) {
-        engine.listNetworksCmd().withNameFilter(name).exec().forEach(found -> engine.removeNetworkCmd(found.getId())
-                .exec());
+        engine.listNetworksCmd()
+                .withNameFilter(name)
+                .exec()
+                .forEach(found -> engine.removeNetworkCmd(found.getId()).exec());
     }
 
     /** The client library lacks the field {@code ConfigFrom}. */

@@ -129,8 +129,9 @@ public final class LanRangeReporter {
                 }
             }
         }
-        return ranges.stream().allMatch(range -> decisions.stream()
-                .anyMatch(node -> node.granted().contains(range)));
+        return ranges.stream()
+                .allMatch(range ->
+                        decisions.stream().anyMatch(node -> node.granted().contains(range)));
     }
 
     /** Releases the ranges of a network that the engine no longer has. */

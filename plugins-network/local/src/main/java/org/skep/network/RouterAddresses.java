@@ -33,15 +33,16 @@ record RouterAddresses(List<String> routes) {
             reserved.putAll(configured);
         }
         String gateway = pool.get("Gateway") instanceof String text ? text : "";
-        Cidr.parseIpv4(String.valueOf(pool.get("Subnet"))).ifPresent(subnet -> Stream.concat(
-                        gateways(),
-                        // The host may have no address on the LAN. Most routers have the first address.
-                        Stream.of(address(subnet.network().address().add(BigInteger.ONE)))
-                                .filter(any -> gateway.isEmpty()))
-                .filter(subnet::contains)
-                .map(Cidr::hostAddress)
-                .filter(router -> !router.equals(gateway) && !reserved.containsValue(router))
-                .forEach(router -> reserved.put("router-" + router, router)));
+        Cidr.parseIpv4(String.valueOf(pool.get("Subnet")))
+                .ifPresent(subnet -> Stream.concat(
+                                gateways(),
+                                // The host may have no address on the LAN. Most routers have the first address.
+                                Stream.of(address(subnet.network().address().add(BigInteger.ONE)))
+                                        .filter(any -> gateway.isEmpty()))
+                        .filter(subnet::contains)
+                        .map(Cidr::hostAddress)
+                        .filter(router -> !router.equals(gateway) && !reserved.containsValue(router))
+                        .forEach(router -> reserved.put("router-" + router, router)));
         return reserved;
     }
 

@@ -95,12 +95,15 @@ final class EngineBridges implements BridgeNetworks {
                 .put("Subnet", overlay.address().network().toString())
                 .put("Gateway", overlay.address().hostAddress())
                 .put("IPRange", engineIpRange(overlay));
-        overlay.ipv6().ifPresent(address -> pools.addObject()
-                .put("Subnet", ipv6Subnet(network))
-                .put("Gateway", address.hostAddress())
-                .put(
-                        "IPRange",
-                        overlay.ipv6ContainerRange().orElse(address.asHost()).toExpandedString()));
+        overlay.ipv6()
+                .ifPresent(address -> pools.addObject()
+                        .put("Subnet", ipv6Subnet(network))
+                        .put("Gateway", address.hostAddress())
+                        .put(
+                                "IPRange",
+                                overlay.ipv6ContainerRange()
+                                        .orElse(address.asHost())
+                                        .toExpandedString()));
         ObjectNode options = request.putObject("Options");
         options.put("com.docker.network.bridge.name", overlay.bridge());
         options.put("com.docker.network.driver.mtu", String.valueOf(mtu));

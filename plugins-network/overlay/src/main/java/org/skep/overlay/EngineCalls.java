@@ -33,8 +33,8 @@ final class EngineCalls {
 
     /** Wraps all methods of an interface to the engine. */
     <T> T wrap(Class<T> type, T target) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     Callable<Object> request = () -> method.invoke(target, arguments);
                     try {
                         return thread.isCurrent() ? await(request) : request.call();

@@ -154,19 +154,23 @@ final class EngineContainerMonitor implements ContainerMonitor {
 
     @Override
     public void disconnect(String containerId, String network) {
-        EngineBridges.callEngine("", () -> engine.disconnectFromNetworkCmd()
-                .withContainerId(containerId)
-                .withNetworkId(network)
-                .withForce(true)
-                .exec());
+        EngineBridges.callEngine(
+                "",
+                () -> engine.disconnectFromNetworkCmd()
+                        .withContainerId(containerId)
+                        .withNetworkId(network)
+                        .withForce(true)
+                        .exec());
     }
 
     @Override
     public Closeable watch(Runnable changed, Consumer<String> resumed, Runnable ended) {
-        Listener listener = EngineBridges.callEngine("", () -> engine.eventsCmd()
-                .withEventTypeFilter(EventType.NETWORK, EventType.CONTAINER)
-                .withEventFilter("create", "connect", "disconnect", "start", "rename", "destroy")
-                .exec(new Listener(changed, resumed, ended)));
+        Listener listener = EngineBridges.callEngine(
+                "",
+                () -> engine.eventsCmd()
+                        .withEventTypeFilter(EventType.NETWORK, EventType.CONTAINER)
+                        .withEventFilter("create", "connect", "disconnect", "start", "rename", "destroy")
+                        .exec(new Listener(changed, resumed, ended)));
         return listener::cancel;
     }
 

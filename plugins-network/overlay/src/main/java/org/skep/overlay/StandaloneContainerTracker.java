@@ -145,9 +145,11 @@ final class StandaloneContainerTracker implements AutoCloseable {
             }
             containerListener.accept(List.copyOf(joined));
             // A MAC address that equals the derived address needs no rewrite rule.
-            macAddresses.entrySet().removeIf(entry -> Cidr.parseIpv4(entry.getKey())
-                    .filter(address -> MacAddresses.of(address).equals(entry.getValue()))
-                    .isPresent());
+            macAddresses
+                    .entrySet()
+                    .removeIf(entry -> Cidr.parseIpv4(entry.getKey())
+                            .filter(address -> MacAddresses.of(address).equals(entry.getValue()))
+                            .isPresent());
             containersWithoutDns = List.copyOf(bypassing);
             Set<String> proxied = overlaysByName.isEmpty() ? Set.of() : engine.proxiedPorts(overlaysByName.keySet());
             addressListener.accept(new ContainerAddresses(dnsClients, macAddresses, proxied));

@@ -98,8 +98,9 @@ class OverlayDriverTest extends SwarmNetworkDriverContract {
             listening.add(address);
             return () -> listening.remove(address);
         });
-        eventually("the DNS server is listening", () -> driver.nameServers(TwoHostSwarm.FRONT)
-                .equals(List.of("10.0.1.241")));
+        eventually(
+                "the DNS server is listening",
+                () -> driver.nameServers(TwoHostSwarm.FRONT).equals(List.of("10.0.1.241")));
         driver.release(TwoHostSwarm.FRONT);
         assertThat(listening).isEmpty();
     }
@@ -227,8 +228,9 @@ class OverlayDriverTest extends SwarmNetworkDriverContract {
     void disconnectsContainersFromNonAttachableNetworks() throws Exception {
         driver.ensure(TwoHostSwarm.FRONT);
         machine.join("db", "front", "10.0.1.65/24");
-        eventually("the container is disconnected", () -> machine.listStandalone(Set.of("front"))
-                .isEmpty());
+        eventually(
+                "the container is disconnected",
+                () -> machine.listStandalone(Set.of("front")).isEmpty());
         assertThat(swarm.networks.joined()).isEmpty();
     }
 

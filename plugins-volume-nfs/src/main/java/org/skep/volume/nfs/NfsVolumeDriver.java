@@ -58,8 +58,10 @@ public final class NfsVolumeDriver implements VolumeDriver, HostCheck {
         Mounter selected = options.directType()
                 .<Mounter>map(type -> new KernelMounter(direct, mounter, options.server(), type, previousVersion))
                 .orElse(mounter);
-        return monitor.await(options.source(), volume.name(), () -> new MountedVolumes(root, selected)
-                .mount(volume.name(), options.origin(), taskId));
+        return monitor.await(
+                options.source(),
+                volume.name(),
+                () -> new MountedVolumes(root, selected).mount(volume.name(), options.origin(), taskId));
     }
 
     @Override

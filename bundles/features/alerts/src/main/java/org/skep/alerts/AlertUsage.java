@@ -26,8 +26,9 @@ public final class AlertUsage implements PluginUsage {
         SwarmView view = swarm.localView();
         return Stream.concat(
                         view.resources(Notifier.TYPE).stream().map(notifier -> "notifier " + notifier.name()),
-                        Stream.of("the setting heartbeat-url").filter(user -> !view.setting(AlertSettings.HEARTBEAT_URL)
-                                .isEmpty()))
+                        Stream.of("the setting heartbeat-url")
+                                .filter(user -> !view.setting(AlertSettings.HEARTBEAT_URL)
+                                        .isEmpty()))
                 .map(user -> new Use("org.skep.alerts", user))
                 .toList();
     }

@@ -29,7 +29,7 @@ public final class SampleSwarm {
 
     public ObjectChange.Builder add() {
         objects.add(ObjectChange.newBuilder());
-        return objects.get(objects.size() - 1);
+        return objects.getLast();
     }
 
     /** Adds a volume that has data on a host, and no snapshot. */

@@ -51,7 +51,7 @@ public final class EngineImageBuilder implements ImageBuilder {
         ProjectEngine engine = ProjectEngine.of(engines, control, session);
         BuildHost host = new ComposeBuildHost(services, control.hostAccess(), session);
         List<BuildStep> steps = new BuildPlanner(services, host, engine.images(), overrides).plan(selected);
-        try (NodeImages.TagLock ignored = BuildStep.lockTags(steps, engine)) {
+        try (NodeImages.TagLock _ = BuildStep.lockTags(steps, engine)) {
             for (BuildStep step : steps) {
                 if (!step.build().pull()) {
                     step.pullBaseImages(engine);

@@ -40,7 +40,7 @@ record StackImageBuilder(
             if (steps.isEmpty()) {
                 engine.print("warning: --build has no effect, because no service has a build section");
             }
-            try (NodeImages.TagLock ignored = BuildStep.lockTags(steps, engine)) {
+            try (NodeImages.TagLock _ = BuildStep.lockTags(steps, engine)) {
                 for (BuildStep step : steps) {
                     stored.putAll(run(step, stored));
                 }

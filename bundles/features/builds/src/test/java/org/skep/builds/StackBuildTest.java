@@ -125,8 +125,10 @@ class StackBuildTest {
     @Test
     void deployWithoutBuildKeepsTheBuiltImage() {
         deploy("--build shop");
-        control.stacks.deployed.getServicesList().forEach(spec -> control.services()
-                .create(spec, Requester.getDefaultInstance()));
+        control.stacks
+                .deployed
+                .getServicesList()
+                .forEach(spec -> control.services().create(spec, Requester.getDefaultInstance()));
 
         deploy("shop");
 
@@ -173,8 +175,10 @@ class StackBuildTest {
                 """);
         deploy("--build shop");
         assertThat(deployedStepImages()).containsExactly(BUILT, "busybox", "");
-        control.stacks.deployed.getServicesList().forEach(spec -> control.services()
-                .create(spec, Requester.getDefaultInstance()));
+        control.stacks
+                .deployed
+                .getServicesList()
+                .forEach(spec -> control.services().create(spec, Requester.getDefaultInstance()));
 
         deploy("shop");
 

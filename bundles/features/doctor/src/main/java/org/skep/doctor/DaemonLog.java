@@ -115,7 +115,7 @@ public final class DaemonLog implements NodeQueryHandler<DaemonLog.Request, Daem
 
     /** Scans the files from the newest to the oldest, until enough lines are found. */
     private static Position start(List<LogFile> files, Request request) throws IOException {
-        LogFile newest = files.get(files.size() - 1);
+        LogFile newest = files.getLast();
         Position start = new Position(newest.key(), newest.size());
         long missing = request.tail() < 0 ? Long.MAX_VALUE : request.tail();
         for (int i = files.size() - 1; i >= 0 && missing > 0; i--) {

@@ -57,41 +57,49 @@ final class EventMapper {
     private Optional<Event> event(Instant now) {
         Message object = change.deleted() ? change.before() : change.after();
         Optional<Meta> meta = Optional.empty();
-        if (object instanceof Node node) {
-            meta = Optional.of(node.getMeta());
-            node(node);
-        } else if (object instanceof Service service) {
-            meta = Optional.of(service.getMeta());
-            service(service);
-        } else if (object instanceof Task task) {
-            meta = Optional.of(task.getMeta());
-            task(task);
-        } else if (object instanceof Network network) {
-            meta = Optional.of(network.getMeta());
-            describe(network.getSpec().getAnnotations());
-            reportable |= differs(Network::getSpec, network);
-        } else if (object instanceof Volume volume && HostPaths.isVolume(volume)) {
-            meta = Optional.of(volume.getMeta());
-            describe(volume.getSpec().getAnnotations());
-            reportable |= differs(Volume::getSpec, volume);
-            if (change.before() instanceof Volume old && change.after() != null) {
-                recordIfChanged("move", movePhase(old), movePhase(volume));
+        switch (object) {
+            case Node node -> {
+                meta = Optional.of(node.getMeta());
+                node(node);
             }
-        } else if (object instanceof Secret secret) {
-            meta = Optional.of(secret.getMeta());
-            SecretSpec spec = secret.getSpec();
-            describeContent(spec.getAnnotations(), secret.getContentVersion());
-            // Pruning the data of an old version is not an event.
-            reportable |= differs(item -> item.getSpec().getAnnotations(), secret)
-                    || differs(Secret::getSpec, secret) && !spec.getData().isEmpty();
-        } else if (object instanceof Config config) {
-            meta = Optional.of(config.getMeta());
-            ConfigSpec spec = config.getSpec();
-            describeContent(spec.getAnnotations(), config.getContentVersion());
-            reportable |= differs(item -> item.getSpec().getAnnotations(), config)
-                    || differs(Config::getSpec, config) && !spec.getData().isEmpty();
-        } else {
-            reportable = false;
+            case Service service -> {
+                meta = Optional.of(service.getMeta());
+                service(service);
+            }
+            case Task task -> {
+                meta = Optional.of(task.getMeta());
+                task(task);
+            }
+            case Network network -> {
+                meta = Optional.of(network.getMeta());
+                describe(network.getSpec().getAnnotations());
+                reportable |= differs(Network::getSpec, network);
+            }
+            case Volume volume
+            when HostPaths.isVolume(volume) -> {
+                meta = Optional.of(volume.getMeta());
+                describe(volume.getSpec().getAnnotations());
+                reportable |= differs(Volume::getSpec, volume);
+                if (change.before() instanceof Volume old && change.after() != null) {
+                    recordIfChanged("move", movePhase(old), movePhase(volume));
+                }
+            }
+            case Secret secret -> {
+                meta = Optional.of(secret.getMeta());
+                SecretSpec spec = secret.getSpec();
+                describeContent(spec.getAnnotations(), secret.getContentVersion());
+                // Pruning the data of an old version is not an event.
+                reportable |= differs(item -> item.getSpec().getAnnotations(), secret)
+                        || differs(Secret::getSpec, secret) && !spec.getData().isEmpty();
+            }
+            case Config config -> {
+                meta = Optional.of(config.getMeta());
+                ConfigSpec spec = config.getSpec();
+                describeContent(spec.getAnnotations(), config.getContentVersion());
+                reportable |= differs(item -> item.getSpec().getAnnotations(), config)
+                        || differs(Config::getSpec, config) && !spec.getData().isEmpty();
+            }
+            default -> reportable = false;
         }
         if (!reportable) {
             return Optional.empty();

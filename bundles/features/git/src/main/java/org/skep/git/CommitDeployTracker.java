@@ -42,17 +42,23 @@ final class CommitDeployTracker {
         if (newRollback(stack).isEmpty()) {
             return false;
         }
-        StateWriter.apply(swarm, stack, state -> newRollback(state.stack()).ifPresent(id -> {
-            state.suspend(id.substring(0, id.lastIndexOf('@')), swarm.now());
-            state.put(SyncState.ROLLBACKS, new Rollbacks(state.stack().manualRollbacks()));
-            state.setAttemptState(Attempt.State.DEPLOYING, Attempt.State.ROLLED_BACK);
-            state.setAttemptState(Attempt.State.DEPLOYED, Attempt.State.ROLLED_BACK);
-            state.stack().get(SyncState.RELEASE).ifPresent(release -> state.put(SyncState.RELEASE, release.ended()));
-            state.stack().revisions().stream()
-                    .findFirst()
-                    .filter(newest -> newest.rollback() && !newest.user().isEmpty())
-                    .ifPresent(newest -> state.put(SyncState.DEPLOYED, new Deployed(newest.commit())));
-        }));
+        StateWriter.apply(
+                swarm,
+                stack,
+                state -> newRollback(state.stack()).ifPresent(id -> {
+                    state.suspend(id.substring(0, id.lastIndexOf('@')), swarm.now());
+                    state.put(SyncState.ROLLBACKS, new Rollbacks(state.stack().manualRollbacks()));
+                    state.setAttemptState(Attempt.State.DEPLOYING, Attempt.State.ROLLED_BACK);
+                    state.setAttemptState(Attempt.State.DEPLOYED, Attempt.State.ROLLED_BACK);
+                    state.stack()
+                            .get(SyncState.RELEASE)
+                            .ifPresent(release -> state.put(SyncState.RELEASE, release.ended()));
+                    state.stack().revisions().stream()
+                            .findFirst()
+                            .filter(newest ->
+                                    newest.rollback() && !newest.user().isEmpty())
+                            .ifPresent(newest -> state.put(SyncState.DEPLOYED, new Deployed(newest.commit())));
+                }));
         return true;
     }
 
@@ -63,10 +69,13 @@ final class CommitDeployTracker {
 
     void recordResult(Swarm swarm, GitStack stack) throws InterruptedException {
         if (stack.get(SyncState.RELEASE).filter(Release::pending).isPresent()) {
-            StateWriter.apply(swarm, stack, state -> state.stack()
-                    .get(SyncState.RELEASE)
-                    .filter(Release::pending)
-                    .ifPresent(release -> recordResult(state, release)));
+            StateWriter.apply(
+                    swarm,
+                    stack,
+                    state -> state.stack()
+                            .get(SyncState.RELEASE)
+                            .filter(Release::pending)
+                            .ifPresent(release -> recordResult(state, release)));
         }
     }
 

@@ -76,9 +76,12 @@ record GitStack(String name, Source source, SwarmView view) {
         Stream<String> ofStack = revisions().stream()
                 .filter(revision -> revision.rollback() && !revision.user().isEmpty())
                 .map(revision -> rollbackId(revision.user(), "stack", revision.startedAt()));
-        Stream<String> ofServices = services().stream().flatMap(service -> service.revisions().stream()
-                .filter(revision -> revision.rollback() && !revision.user().isEmpty())
-                .map(revision -> rollbackId(revision.user(), "service " + service.name(), revision.createdAt())));
+        Stream<String> ofServices = services().stream()
+                .flatMap(service -> service.revisions().stream()
+                        .filter(revision ->
+                                revision.rollback() && !revision.user().isEmpty())
+                        .map(revision ->
+                                rollbackId(revision.user(), "service " + service.name(), revision.createdAt())));
         return Stream.concat(ofStack, ofServices).toList();
     }
 

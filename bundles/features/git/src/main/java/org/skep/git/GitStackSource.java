@@ -100,18 +100,25 @@ public final class GitStackSource implements StackSource {
                 Column.of("COMMIT", "Commit", stack -> commit.apply(stack.deployedCommit())),
                 Column.of("NEWEST", "NewestCommit", stack -> commit.apply(stack.newestCommit())),
                 Column.of("SYNC", "Sync", GitStack::status),
-                Column.of("CHECKED", "Checked", stack -> stack.get(SyncState.CHECK)
-                        .map(check -> Durations.ago(check.time(), now))
-                        .orElse("")),
+                Column.of(
+                        "CHECKED",
+                        "Checked",
+                        stack -> stack.get(SyncState.CHECK)
+                                .map(check -> Durations.ago(check.time(), now))
+                                .orElse("")),
                 Column.of("DRIFT", "Drift", stack -> text.apply(stack.drift())),
                 Column.of("ERROR", "Error", stack -> text.apply(stack.error())),
-                Column.hidden("REPOSITORY", "Repository", stack -> stack.source()
-                        .location()
-                        .toString()),
+                Column.hidden(
+                        "REPOSITORY",
+                        "Repository",
+                        stack -> stack.source().location().toString()),
                 Column.hidden("USER", "User", stack -> stack.source().user().name()),
-                Column.hidden("SUSPENDED", "Suspended", stack -> stack.get(SyncState.SUSPENSION)
-                        .map(Suspension::reason)
-                        .orElse("")));
+                Column.hidden(
+                        "SUSPENDED",
+                        "Suspended",
+                        stack -> stack.get(SyncState.SUSPENSION)
+                                .map(Suspension::reason)
+                                .orElse("")));
         return new Listing(
                 stacks.keySet(),
                 columns.stream()

@@ -53,8 +53,10 @@ public record Source(
     }
 
     private static Optional<SecretValue> read(String name, SwarmView view) {
-        return Optional.of(name).filter(set -> !set.isEmpty()).map(set -> view.secret(name)
-                .orElseThrow(() -> SkepException.user(
-                        ErrorCodes.NOT_FOUND, "secret " + name + " not found", "see \"secret ls\"")));
+        return Optional.of(name)
+                .filter(set -> !set.isEmpty())
+                .map(set -> view.secret(name)
+                        .orElseThrow(() -> SkepException.user(
+                                ErrorCodes.NOT_FOUND, "secret " + name + " not found", "see \"secret ls\"")));
     }
 }

@@ -35,13 +35,12 @@ final class JobText {
 
     /** Describes a run's state, such as {@code run 3 failed: timed out after 1h}. */
     static String result(RunInfo run) {
-        String state =
-                switch (run.state()) {
-                    case RUNNING -> "is running";
-                    case SUCCEEDED -> "succeeded";
-                    case FAILED -> "failed";
-                    case STOPPED -> "was stopped";
-                };
+        String state = switch (run.state()) {
+            case RUNNING -> "is running";
+            case SUCCEEDED -> "succeeded";
+            case FAILED -> "failed";
+            case STOPPED -> "was stopped";
+        };
         return "run " + run.number() + " " + state + (run.reason().isEmpty() ? "" : ": " + run.reason());
     }
 

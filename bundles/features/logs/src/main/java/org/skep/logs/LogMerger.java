@@ -37,7 +37,7 @@ final class LogMerger {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final Queue<BufferedLine> lines =
-            new PriorityQueue<>(Comparator.comparing(BufferedLine::time).thenComparing(BufferedLine::number));
+            new PriorityQueue<>(Comparator.comparing(BufferedLine::time).thenComparingLong(BufferedLine::number));
     /** The last buffered line of each task. */
     private final Map<String, BufferedLine> lastLineByTask = new HashMap<>();
 

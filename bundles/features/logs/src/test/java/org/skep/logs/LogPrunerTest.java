@@ -130,7 +130,9 @@ class LogPrunerTest extends AuthorizationTestBase {
 
         new Principal("ci", () -> Role.OPERATOR).get(() -> prune(control));
 
-        assertThat(requests).hasSize(2).allSatisfy(request -> assertThat(request.getStackPatternsList())
-                .containsExactly("shop-*"));
+        assertThat(requests)
+                .hasSize(2)
+                .allSatisfy(
+                        request -> assertThat(request.getStackPatternsList()).containsExactly("shop-*"));
     }
 }

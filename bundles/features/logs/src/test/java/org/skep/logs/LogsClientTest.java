@@ -194,8 +194,10 @@ class LogsClientTest {
         bundles.stop(managers.get("a"));
 
         // A reader that started at the last moment ends immediately.
-        eventually("no reader is left", () -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().startsWith("skep-logs")));
+        eventually(
+                "no reader is left",
+                () -> Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread -> thread.getName().startsWith("skep-logs")));
         managers.electLeader("b");
         next.publish(2, "two");
         assertThat(second.await(60, TimeUnit.SECONDS)).isTrue();

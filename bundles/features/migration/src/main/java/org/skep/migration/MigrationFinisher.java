@@ -21,11 +21,13 @@ record MigrationFinisher(MigrationContext context) {
                 findings.refuse(count.describe(service.name()));
             }
         }
-        findings.attempt("an engine cannot leave", () -> context.engines(context.plan()).containers().stream()
-                .filter(NodeEngines.EngineContainer::isSwarmModeTask)
-                .forEach(container -> findings.refuse(
-                        container.describe() + " is a task of swarm mode, and would be removed",
-                        "remove its service with \"docker service rm\", and deploy it to Skep")));
+        findings.attempt(
+                "an engine cannot leave",
+                () -> context.engines(context.plan()).containers().stream()
+                        .filter(NodeEngines.EngineContainer::isSwarmModeTask)
+                        .forEach(container -> findings.refuse(
+                                container.describe() + " is a task of swarm mode, and would be removed",
+                                "remove its service with \"docker service rm\", and deploy it to Skep")));
         new AnonymousVolumeCheck(context.plan().source(), context.discardAnonymousVolumes(), findings)
                 .checkFinish(context.engines(context.plan()));
         findings.report("finish the migration", context.session().err());

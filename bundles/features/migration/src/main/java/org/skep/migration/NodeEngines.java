@@ -101,18 +101,20 @@ record NodeEngines(Control control, Map<String, String> hostnames) {
 
     private List<EngineContainer> containers(EngineQuery.Kind kind) {
         List<EngineContainer> containers = new ArrayList<>();
-        query(kind).forEach((nodeId, response) -> elements(response)
-                .forEach(container -> containers.add(new EngineContainer(hostnames.get(nodeId), container))));
+        query(kind)
+                .forEach((nodeId, response) -> elements(response)
+                        .forEach(container -> containers.add(new EngineContainer(hostnames.get(nodeId), container))));
         return containers;
     }
 
     /** Returns one line for each matching network that an engine still has. */
     List<String> remainingNetworks(Predicate<JsonValue> filter) {
         List<String> remaining = new ArrayList<>();
-        query(EngineQuery.Kind.NETWORKS).forEach((nodeId, response) -> elements(response).stream()
-                .filter(filter)
-                .forEach(network -> remaining.add(
-                        "node " + hostnames.get(nodeId) + " still has network " + text(network, "Name"))));
+        query(EngineQuery.Kind.NETWORKS)
+                .forEach((nodeId, response) -> elements(response).stream()
+                        .filter(filter)
+                        .forEach(network -> remaining.add(
+                                "node " + hostnames.get(nodeId) + " still has network " + text(network, "Name"))));
         return remaining;
     }
 

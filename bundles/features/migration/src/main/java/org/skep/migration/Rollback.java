@@ -79,11 +79,13 @@ record Rollback(MigrationContext context) {
         NodeEngines engines = context.engines(context.plan());
         poller.await("stop the tasks of Skep", Poller.TASK_TIMEOUT, () -> remainingTasks(engines));
         Set<String> names = context.plan().source().migratedNetworkNames();
-        poller.retry("remove the networks of Skep", () -> control.networks().list().stream()
-                .filter(network ->
-                        names.contains(network.getSpec().getAnnotations().getName()))
-                .toList()
-                .forEach(network -> control.networks().remove(network.getId())));
+        poller.retry(
+                "remove the networks of Skep",
+                () -> control.networks().list().stream()
+                        .filter(network -> names.contains(
+                                network.getSpec().getAnnotations().getName()))
+                        .toList()
+                        .forEach(network -> control.networks().remove(network.getId())));
         poller.await(
                 "remove the networks of Skep",
                 Poller.TASK_TIMEOUT,

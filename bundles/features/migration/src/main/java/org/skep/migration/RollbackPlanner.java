@@ -153,8 +153,9 @@ record RollbackPlanner(MigrationContext context, Findings findings) {
     Set<String> hostPathIds() {
         MigrationPlan plan = context.plan();
         Set<String> paths = new TreeSet<>();
-        migratedVolumes().forEach(volume -> HostPaths.device(volume.getSpec().getDriver())
-                .ifPresent(paths::add));
+        migratedVolumes()
+                .forEach(
+                        volume -> HostPaths.device(volume.getSpec().getDriver()).ifPresent(paths::add));
         for (ServiceSpec spec : plan.objects().getServicesList()) {
             // A path whose name depends on the node has no record, so any node gives the names. Global tasks have slot
             // 0.

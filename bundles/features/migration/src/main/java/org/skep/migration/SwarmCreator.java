@@ -21,8 +21,9 @@ record SwarmCreator(SwarmLifecycle swarm, int port) {
     void create(SwarmModeState source) throws InterruptedException {
         List<Cidr> used = new ArrayList<>();
         source.networks().forEach(network -> used.addAll(SwarmModeState.subnets(network)));
-        source.nodes().forEach(node -> Cidr.parseAddress(text(node.json(), "Status.Addr"))
-                .ifPresent(used::add));
+        source.nodes()
+                .forEach(node ->
+                        Cidr.parseAddress(text(node.json(), "Status.Addr")).ifPresent(used::add));
         String pool = POOLS.stream()
                 .filter(candidate ->
                         used.stream().noneMatch(Cidr.parse(candidate).orElseThrow()::overlaps))

@@ -163,11 +163,13 @@ public final class SwarmMigrate implements ShellCommand, Validatable {
             }
             new SwarmCreator(swarm, port).create(source);
             // The checks need this node's description, which its agent reports shortly after the swarm is created.
-            poller.poll(Poller.REQUEST_TIMEOUT, () -> control.nodes().list().stream()
-                    .filter(node -> node.getStatus().getState() != NodeStatus.State.READY
-                            || !node.getDescription().hasEngine())
-                    .map(node -> "node " + node.getId() + " is not ready")
-                    .toList());
+            poller.poll(
+                    Poller.REQUEST_TIMEOUT,
+                    () -> control.nodes().list().stream()
+                            .filter(node -> node.getStatus().getState() != NodeStatus.State.READY
+                                    || !node.getDescription().hasEngine())
+                            .map(node -> "node " + node.getId() + " is not ready")
+                            .toList());
             session.err()
                     .println("Created the Skep swarm. Firewalls must allow the TCP ports " + port + " and " + (port + 1)
                             + " on its managers.");

@@ -57,12 +57,16 @@ final class FakeMigrations {
         this.interrupter = interrupter;
         FakeLeader leader = control.leader;
         leader.on(ControlGrpc.getGetMigrationMethod(), request -> stored);
-        leader.on(ControlGrpc.getWriteMigrationMethod(), request -> MigrationProblems.newBuilder()
-                .addAllProblems(write(request))
-                .build());
-        leader.on(ControlGrpc.getQueryEnginesMethod(), request -> EngineReportList.newBuilder()
-                .addAllReports(queryEngines(request.getKind(), request.getNodeIdsList()))
-                .build());
+        leader.on(
+                ControlGrpc.getWriteMigrationMethod(),
+                request -> MigrationProblems.newBuilder()
+                        .addAllProblems(write(request))
+                        .build());
+        leader.on(
+                ControlGrpc.getQueryEnginesMethod(),
+                request -> EngineReportList.newBuilder()
+                        .addAllReports(queryEngines(request.getKind(), request.getNodeIdsList()))
+                        .build());
         leader.onChange(ControlGrpc.getLeaveSwarmModeMethod(), request -> leaveSwarmMode(request.getReference()));
 
         for (int i = 1; i <= 3; i++) {

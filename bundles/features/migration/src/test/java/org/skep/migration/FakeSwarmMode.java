@@ -292,7 +292,7 @@ final class FakeSwarmMode implements EngineTransport {
     }
 
     private EngineCall.Response post(List<String> parts, byte[] body) {
-        switch (parts.get(0) + " " + parts.get(parts.size() - 1)) {
+        switch (parts.get(0) + " " + parts.getLast()) {
             case "nodes update" -> nodes.get(parts.get(1)).put("Spec", copy(JsonReader.read(body)));
             case "services update" -> {
                 services.get(parts.get(1)).put("Spec", copy(JsonReader.read(body)));

@@ -121,8 +121,9 @@ public final class NodeCreate implements ShellCommand, Validatable {
                 "run the command again to complete the installation",
                 () -> runner.runAll(addresses, address -> address, (host, address) -> {
                     String nodeId = provisioner.provision(
-                            host, step -> showProgress(session, address.host() + ": " + step), warning -> session.err()
-                                    .println("Warning: " + address.host() + ": " + warning));
+                            host,
+                            step -> showProgress(session, address.host() + ": " + step),
+                            warning -> session.err().println("Warning: " + address.host() + ": " + warning));
                     return Outcome.text(address.host() + " is node " + nodeId);
                 }));
     }

@@ -9,7 +9,7 @@ fail() { echo "$1" >&2; exit 1; }
 
 has_java() {
     major=$(java -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p' | head -n 1)
-    [ "${major:-0}" -ge 17 ]
+    [ "${major:-0}" -ge 25 ]
 }
 
 has_engine() { [ -S /var/run/docker.sock ] || command -v dockerd >/dev/null; }
@@ -139,17 +139,17 @@ prepare) # RUNTIME INSTALL SWARM
     [ "${swarm:-$3}" = "$3" ] || fail "the host belongs to another swarm: run 'skep swarm leave --force' on it first"
     runtime=$(effective_runtime "$1")
     missing=
-    has_java || missing="Java 17 or later"
+    has_java || missing="Java 25 or later"
     [ "$runtime" = process ] || has_engine || missing="${missing:+$missing and }a container engine"
     if [ -n "$missing" ]; then
         [ "$2" = true ] || fail "the host lacks $missing: use --install to install from its package repositories"
         command -v apt-get >/dev/null || fail "the host lacks $missing and has no apt-get: install the missing software manually"
         apt update
         # The same dependency as in Skep's Debian package, because the default JRE may be too old
-        has_java || apt satisfy -y 'default-jre-headless (>= 2:1.17) | java17-runtime-headless'
+        has_java || apt satisfy -y 'openjdk-25-jre-headless | java25-runtime-headless'
         # Use "install", because older versions of apt-get have no "satisfy"
         [ "$runtime" = process ] || has_engine || apt install -y docker.io
-        has_java || fail "the host's repositories have no Java 17 or later: install it manually"
+        has_java || fail "the host's repositories have no Java 25 or later: install it manually"
         [ "$runtime" = process ] || has_engine || fail "the host's repositories have no container engine: install one manually"
     fi
     mkdir -p "$home"

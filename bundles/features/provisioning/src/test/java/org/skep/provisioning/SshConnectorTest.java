@@ -113,9 +113,12 @@ class SshConnectorTest {
             closed.bind(new InetSocketAddress("127.0.0.1", 0));
             server.setPort(closed.getLocalPort());
 
-            assertThatThrownBy(() -> connect("")).isInstanceOfSatisfying(SkepException.class, e -> assertThat(e.line())
-                    .contains("cannot connect to", "listens on port " + closed.getLocalPort())
-                    .doesNotContain("--identity"));
+            assertThatThrownBy(() -> connect(""))
+                    .isInstanceOfSatisfying(
+                            SkepException.class,
+                            e -> assertThat(e.line())
+                                    .contains("cannot connect to", "listens on port " + closed.getLocalPort())
+                                    .doesNotContain("--identity"));
         }
     }
 

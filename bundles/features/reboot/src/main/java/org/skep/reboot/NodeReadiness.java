@@ -192,14 +192,16 @@ record NodeReadiness(View view, Consensus.Status raft, Node node, Instant now) {
     }
 
     private Stream<SlotHealth> slots(String serviceId, Predicate<Task> selected) {
-        return view.services().get(serviceId).stream().flatMap(service -> view.tasks().ofService(serviceId).stream()
-                .filter(selected)
-                .filter(task -> service.getSpec().hasReplicated()
-                        || service.getSpec().hasGlobal() && task.getNodeId().equals(node.getId()))
-                .collect(Collectors.groupingBy(Task::getSlot, TreeMap::new, Collectors.toList()))
-                .values()
-                .stream()
-                .map(tasks -> new DrainRules(view).slotHealth(now).of(service, tasks)));
+        return view.services().get(serviceId).stream()
+                .flatMap(service -> view.tasks().ofService(serviceId).stream()
+                        .filter(selected)
+                        .filter(task -> service.getSpec().hasReplicated()
+                                || service.getSpec().hasGlobal()
+                                        && task.getNodeId().equals(node.getId()))
+                        .collect(Collectors.groupingBy(Task::getSlot, TreeMap::new, Collectors.toList()))
+                        .values()
+                        .stream()
+                        .map(tasks -> new DrainRules(view).slotHealth(now).of(service, tasks)));
     }
 
     static Optional<String> problemIf(boolean holds, String problem) {

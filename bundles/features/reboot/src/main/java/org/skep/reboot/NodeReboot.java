@@ -180,12 +180,15 @@ public final class NodeReboot implements ShellCommand, Validatable {
     /** Reads this manager's copy of the state, because the swarm has no leader at times. */
     private Outcome follow(Reboot first, Session session) throws InterruptedException {
         AtomicReference<String> printed = new AtomicReference<>("");
-        Reboot last = WaitLoop.every(POLL_INTERVAL, () -> Reboot.stored(swarm.localView())
-                        .filter(stored -> stored.plan().id().equals(first.plan().id()))
-                        .or(() -> Optional.of(first)
-                                .filter(stored -> printed.get().isEmpty()))
-                        .orElseThrow(() -> SkepException.state(
-                                "REBOOT_REPLACED", "another reboot has been started", "run \"node reboot\"")))
+        Reboot last = WaitLoop.every(
+                        POLL_INTERVAL,
+                        () -> Reboot.stored(swarm.localView())
+                                .filter(stored ->
+                                        stored.plan().id().equals(first.plan().id()))
+                                .or(() -> Optional.of(first)
+                                        .filter(stored -> printed.get().isEmpty()))
+                                .orElseThrow(() -> SkepException.state(
+                                        "REBOOT_REPLACED", "another reboot has been started", "run \"node reboot\"")))
                 .progress(reboot -> {
                     String line = reboot.describe();
                     if (!detach.isSet()

@@ -124,12 +124,11 @@ public final class RebootController implements Controller {
         }
         Consensus consensus = store.consensus().orElseThrow();
         NodeReadiness readiness = new NodeReadiness(view, consensus.status(), node.get(), now);
-        Optional<String> failure =
-                switch (reboot.phase()) {
-                    case WAITING -> readiness.startConditions(/* lasting= */ true);
-                    case DRAINING -> readiness.drainFailure(workingSlots(reboot));
-                    default -> Optional.empty();
-                };
+        Optional<String> failure = switch (reboot.phase()) {
+            case WAITING -> readiness.startConditions(/* lasting= */ true);
+            case DRAINING -> readiness.drainFailure(workingSlots(reboot));
+            default -> Optional.empty();
+        };
         if (failure.isPresent()) {
             return reboot.fail(failure.get(), now);
         }

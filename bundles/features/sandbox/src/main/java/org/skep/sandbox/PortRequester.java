@@ -59,9 +59,10 @@ public final class PortRequester {
     }
 
     private Stream<LocalPort> servicePorts() {
-        return store.view().services().all().stream().flatMap(service -> service.getEndpoint().getPortsList().stream()
-                .filter(sandbox::forwards)
-                .map(port -> new LocalPort(LocalPort.format(port), Names.of(service), "")));
+        return store.view().services().all().stream()
+                .flatMap(service -> service.getEndpoint().getPortsList().stream()
+                        .filter(sandbox::forwards)
+                        .map(port -> new LocalPort(LocalPort.format(port), Names.of(service), "")));
     }
 
     private Stream<LocalPort> routePorts() {

@@ -37,27 +37,39 @@ class VolumeAuthorizationTest extends AuthorizationTestBase {
 
     static Stream<Arguments> calls() {
         return Stream.of(
-                row("list snapshots", Role.VIEWER, control -> control.leader()
-                        .list(
-                                leader -> leader.listVolumeSnapshots(
-                                        request("data", SnapshotSelection.getDefaultInstance())),
-                                List::of)),
-                row("list snapshots on a node", Role.OPERATOR, control -> control.leader()
-                        .list(
-                                leader -> leader.listVolumeSnapshots(request(
-                                        "data",
-                                        SnapshotSelection.newBuilder()
-                                                .setNode("b")
-                                                .build())),
-                                List::of)),
-                row("test a restore", Role.ADMIN, control -> control.leader()
-                        .call(leader ->
-                                leader.verifyVolumeBackup(request("data", SnapshotSelection.getDefaultInstance())))),
-                row("delete snapshots", Role.ADMIN, control -> control.leader()
-                        .call(leader -> leader.forgetVolumeSnapshots(ForgetSnapshotsRequest.newBuilder()
-                                .setReference("data")
-                                .setDeletion(SnapshotDeletion.getDefaultInstance())
-                                .build()))));
+                row(
+                        "list snapshots",
+                        Role.VIEWER,
+                        control -> control.leader()
+                                .list(
+                                        leader -> leader.listVolumeSnapshots(
+                                                request("data", SnapshotSelection.getDefaultInstance())),
+                                        List::of)),
+                row(
+                        "list snapshots on a node",
+                        Role.OPERATOR,
+                        control -> control.leader()
+                                .list(
+                                        leader -> leader.listVolumeSnapshots(request(
+                                                "data",
+                                                SnapshotSelection.newBuilder()
+                                                        .setNode("b")
+                                                        .build())),
+                                        List::of)),
+                row(
+                        "test a restore",
+                        Role.ADMIN,
+                        control -> control.leader()
+                                .call(leader -> leader.verifyVolumeBackup(
+                                        request("data", SnapshotSelection.getDefaultInstance())))),
+                row(
+                        "delete snapshots",
+                        Role.ADMIN,
+                        control -> control.leader()
+                                .call(leader -> leader.forgetVolumeSnapshots(ForgetSnapshotsRequest.newBuilder()
+                                        .setReference("data")
+                                        .setDeletion(SnapshotDeletion.getDefaultInstance())
+                                        .build()))));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -68,24 +80,33 @@ class VolumeAuthorizationTest extends AuthorizationTestBase {
 
     static Stream<Arguments> indirectChanges() {
         return Stream.of(
-                action("move", control -> control.leader()
-                        .call(leader -> leader.moveVolume(MoveVolumeRequest.newBuilder()
-                                .setReference("code")
-                                .setNode("none")
-                                .build()))
-                        .getVolumesList()),
-                action("restore", control -> control.leader()
-                        .call(leader -> leader.restoreVolume(request("code", SnapshotSelection.getDefaultInstance())))),
-                action("restore into another volume", control -> control.leader()
-                        .call(leader -> leader.restoreVolume(request(
-                                "etc",
-                                SnapshotSelection.newBuilder()
-                                        .setSourceVolume("code")
-                                        .build())))),
-                action("remove the backup schedule", control -> control.leader()
-                        .call(leader -> leader.setVolumeBackupPolicy(VolumeBackupRequest.newBuilder()
-                                .setReference("code")
-                                .build()))));
+                action(
+                        "move",
+                        control -> control.leader()
+                                .call(leader -> leader.moveVolume(MoveVolumeRequest.newBuilder()
+                                        .setReference("code")
+                                        .setNode("none")
+                                        .build()))
+                                .getVolumesList()),
+                action(
+                        "restore",
+                        control -> control.leader()
+                                .call(leader ->
+                                        leader.restoreVolume(request("code", SnapshotSelection.getDefaultInstance())))),
+                action(
+                        "restore into another volume",
+                        control -> control.leader()
+                                .call(leader -> leader.restoreVolume(request(
+                                        "etc",
+                                        SnapshotSelection.newBuilder()
+                                                .setSourceVolume("code")
+                                                .build())))),
+                action(
+                        "remove the backup schedule",
+                        control -> control.leader()
+                                .call(leader -> leader.setVolumeBackupPolicy(VolumeBackupRequest.newBuilder()
+                                        .setReference("code")
+                                        .build()))));
     }
 
     @ParameterizedTest(name = "{0}")

@@ -48,9 +48,10 @@ class ApiBaselineTest {
     /** A released plug-in imports each package up to the next major version. */
     @Test
     void packagesKeepTheirMajorVersion() throws Exception {
-        assertThat(compare(RELEASED, CURRENT)).allSatisfy(info -> assertThat(info.newerVersion.getMajor())
-                .as("@Version of %s", info.packageName)
-                .isEqualTo(info.olderVersion.getMajor()));
+        assertThat(compare(RELEASED, CURRENT))
+                .allSatisfy(info -> assertThat(info.newerVersion.getMajor())
+                        .as("@Version of %s", info.packageName)
+                        .isEqualTo(info.olderVersion.getMajor()));
     }
 
     @Test

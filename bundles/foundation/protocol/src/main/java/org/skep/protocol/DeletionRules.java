@@ -133,7 +133,7 @@ public final class DeletionRules {
                                     .collect(Collectors.joining(", ")),
                     "choose a snapshot with --snapshot");
         }
-        return snapshots.get(snapshots.size() - 1);
+        return snapshots.getLast();
     }
 
     /** Returns whether the volume existed at the time of the snapshot, and records no replaced data. */

@@ -43,14 +43,13 @@ public final class RemoteErrors {
     private RemoteErrors() {}
 
     public static Status status(SkepException error) {
-        Status byKind =
-                switch (error.kind()) {
-                    case USER -> Status.INVALID_ARGUMENT;
-                    case STATE -> Status.FAILED_PRECONDITION;
-                    case RESOURCE -> Status.RESOURCE_EXHAUSTED;
-                    case EXTERNAL -> Status.UNAVAILABLE;
-                    case INTERNAL -> Status.INTERNAL;
-                };
+        Status byKind = switch (error.kind()) {
+            case USER -> Status.INVALID_ARGUMENT;
+            case STATE -> Status.FAILED_PRECONDITION;
+            case RESOURCE -> Status.RESOURCE_EXHAUSTED;
+            case EXTERNAL -> Status.UNAVAILABLE;
+            case INTERNAL -> Status.INTERNAL;
+        };
         return STATUS_BY_CODE
                 .getOrDefault(error.code(), byKind)
                 .withDescription(truncate(error.getMessage()))

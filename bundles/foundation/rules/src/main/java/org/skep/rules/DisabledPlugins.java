@@ -122,9 +122,10 @@ public record DisabledPlugins(View view) {
     }
 
     private static boolean hasOption(ServiceSpec spec, DisabledPlugin plugin) {
-        return options(plugin).stream().anyMatch(option -> !spec.getAnnotations()
-                .getLabelsOrDefault(option.label(), "")
-                .isBlank());
+        return options(plugin).stream()
+                .anyMatch(option -> !spec.getAnnotations()
+                        .getLabelsOrDefault(option.label(), "")
+                        .isBlank());
     }
 
     private static boolean hasMount(ServiceSpec spec, DisabledPlugin plugin) {

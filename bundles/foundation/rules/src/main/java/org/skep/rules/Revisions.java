@@ -131,8 +131,10 @@ public final class Revisions {
      */
     public static long findOrigin(View view, Service service, ServiceSpec restored) {
         List<Revision> revisions = of(view, service.getId());
-        Stream<Function<ServiceSpec, Object>> parts =
-                Stream.of(spec -> spec, ServiceSpec::getTask, spec -> spec.getTask().toBuilder()
+        Stream<Function<ServiceSpec, Object>> parts = Stream.of(
+                spec -> spec,
+                ServiceSpec::getTask,
+                spec -> spec.getTask().toBuilder()
                         .setContainer(spec.getTask().getContainer().toBuilder()
                                 .clearSecrets()
                                 .clearConfigs())

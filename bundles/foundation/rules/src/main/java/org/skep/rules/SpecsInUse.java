@@ -207,8 +207,9 @@ public final class SpecsInUse {
     /** Returns the old specifications of waiting and paused updates, and of unsuccessful releases. */
     public static Stream<ServiceSpec> awaitingRollback(View view, Collection<Service> services) {
         return Stream.concat(
-                services.stream().filter(SpecsInUse::keepsOldTasks).map(service -> stable(service)
-                        .getSpec()),
+                services.stream()
+                        .filter(SpecsInUse::keepsOldTasks)
+                        .map(service -> stable(service).getSpec()),
                 ofUnsuccessfulReleases(view));
     }
 

@@ -63,53 +63,50 @@ public final class HeapCost {
     private HeapCost() {}
 
     public static long of(Message object) {
-        if (object instanceof Task task) {
-            return ofTask(task);
-        } else if (object instanceof Service service) {
-            long retained = service.hasRetainedSpec() ? ofSpec(service.getRetainedSpec()) : 0;
-            return OBJECT + ofSpec(service.getSpec()) + ofSpec(service.getPreviousSpec()) + retained;
-        } else if (object instanceof Revision revision) {
-            return OBJECT
-                    + ofSpec(revision.getSpec())
-                    + ofBytes(revision.getStack())
-                    + ofBytes(revision.getRecord())
-                    + Stream.of(
-                                    revision.getStack(),
-                                    revision.getRecord().getBefore(),
-                                    revision.getRecord().getAfter(),
-                                    revision.getRecord().getReplaced())
-                            .flatMap(stack -> stack.getServicesList().stream())
-                            .mapToLong(HeapCost::ofSpec)
-                            .sum();
-        } else if (object instanceof Node node) {
-            return NODE
-                    + ofBytes(node.getDescription())
-                    + ofLabeled(node.getSpec().getAnnotations());
-        } else if (object instanceof Cluster cluster) {
-            return OBJECT
-                    + ofBytes(cluster.getAccess())
-                    + cluster.getMigrationJournal().size()
-                    + Stream.concat(cluster.getPluginsList().stream(), cluster.getDisabledPluginsList().stream())
-                            .mapToLong(plugin -> OBJECT + ofBytes(plugin))
-                            .sum();
-        } else if (object instanceof Secret secret) {
-            return ofObject(secret.getSpec(), secret.getSpec().getAnnotations());
-        } else if (object instanceof Config config) {
-            return ofObject(config.getSpec(), config.getSpec().getAnnotations());
-        } else if (object instanceof Network network) {
-            return ofObject(network.getSpec(), network.getSpec().getAnnotations());
-        } else if (object instanceof Volume volume) {
-            return ofObject(volume.getSpec(), volume.getSpec().getAnnotations());
-        } else if (object instanceof PluginResource resource) {
-            return OBJECT
-                    + ofBytes(resource.getValue())
-                    + 2 * ELEMENT * countValues(resource.getValue())
-                    + resource.getEventsList().stream()
-                            .mapToLong(event -> ofBytes(event) + 2 * ELEMENT * (1 + event.getAttributesCount()))
-                            .sum();
-        }
-        throw new IllegalArgumentException(
-                "not an object of the cluster: " + object.getClass().getName());
+        return switch (object) {
+            case Task task -> ofTask(task);
+            case Service service -> {
+                long retained = service.hasRetainedSpec() ? ofSpec(service.getRetainedSpec()) : 0;
+                yield OBJECT + ofSpec(service.getSpec()) + ofSpec(service.getPreviousSpec()) + retained;
+            }
+            case Revision revision ->
+                OBJECT
+                        + ofSpec(revision.getSpec())
+                        + ofBytes(revision.getStack())
+                        + ofBytes(revision.getRecord())
+                        + Stream.of(
+                                        revision.getStack(),
+                                        revision.getRecord().getBefore(),
+                                        revision.getRecord().getAfter(),
+                                        revision.getRecord().getReplaced())
+                                .flatMap(stack -> stack.getServicesList().stream())
+                                .mapToLong(HeapCost::ofSpec)
+                                .sum();
+            case Node node ->
+                NODE + ofBytes(node.getDescription()) + ofLabeled(node.getSpec().getAnnotations());
+            case Cluster cluster ->
+                OBJECT
+                        + ofBytes(cluster.getAccess())
+                        + cluster.getMigrationJournal().size()
+                        + Stream.concat(cluster.getPluginsList().stream(), cluster.getDisabledPluginsList().stream())
+                                .mapToLong(plugin -> OBJECT + ofBytes(plugin))
+                                .sum();
+            case Secret secret -> ofObject(secret.getSpec(), secret.getSpec().getAnnotations());
+            case Config config -> ofObject(config.getSpec(), config.getSpec().getAnnotations());
+            case Network network ->
+                ofObject(network.getSpec(), network.getSpec().getAnnotations());
+            case Volume volume -> ofObject(volume.getSpec(), volume.getSpec().getAnnotations());
+            case PluginResource resource ->
+                OBJECT
+                        + ofBytes(resource.getValue())
+                        + 2 * ELEMENT * countValues(resource.getValue())
+                        + resource.getEventsList().stream()
+                                .mapToLong(event -> ofBytes(event) + 2 * ELEMENT * (1 + event.getAttributesCount()))
+                                .sum();
+            default ->
+                throw new IllegalArgumentException(
+                        "not an object of the cluster: " + object.getClass().getName());
+        };
     }
 
     /** Returns the cost of one finished task of a service. */

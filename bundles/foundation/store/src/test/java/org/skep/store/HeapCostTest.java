@@ -49,9 +49,13 @@ class HeapCostTest {
                 sample("task with many short settings", n -> task(n, spec(100), 0)),
                 sample("small service", n -> service(n, spec(0))),
                 sample("service with many short settings", n -> service(n, spec(100))),
-                sample("revision", n -> ObjectChange.newBuilder()
-                        .setRevision(
-                                Revision.newBuilder().setId(id(n)).setMeta(META).setSpec(spec(100)))),
+                sample(
+                        "revision",
+                        n -> ObjectChange.newBuilder()
+                                .setRevision(Revision.newBuilder()
+                                        .setId(id(n))
+                                        .setMeta(META)
+                                        .setSpec(spec(100)))),
                 sample("empty config", n -> config(n, 0)),
                 sample("large config", n -> config(n, 100_000)));
     }

@@ -59,42 +59,38 @@ public final class Json {
     }
 
     private static void write(JsonGenerator generator, Object value) throws IOException {
-        if (value == null) {
-            generator.writeNull();
-        } else if (value instanceof Map<?, ?> map) {
-            generator.writeStartObject();
-            for (Map.Entry<?, ?> entry : map.entrySet()) {
-                // Skip methods such as .Label "zone", which have no value without an argument.
-                if (!(entry.getValue() instanceof Function<?, ?>)) {
-                    generator.writeFieldName(String.valueOf(entry.getKey()));
-                    write(generator, entry.getValue());
+        switch (value) {
+            case Map<?, ?> map -> {
+                generator.writeStartObject();
+                for (Map.Entry<?, ?> entry : map.entrySet()) {
+                    // Skip methods such as .Label "zone", which have no value without an argument.
+                    if (!(entry.getValue() instanceof Function<?, ?>)) {
+                        generator.writeFieldName(String.valueOf(entry.getKey()));
+                        write(generator, entry.getValue());
+                    }
                 }
+                generator.writeEndObject();
             }
-            generator.writeEndObject();
-        } else if (value instanceof Collection<?> collection) {
-            generator.writeStartArray();
-            for (Object element : collection) {
-                write(generator, element);
+            case Collection<?> collection -> {
+                generator.writeStartArray();
+                for (Object element : collection) {
+                    write(generator, element);
+                }
+                generator.writeEndArray();
             }
-            generator.writeEndArray();
-        } else if (value instanceof Boolean flag) {
-            generator.writeBoolean(flag);
-        } else if (value instanceof Number number) {
-            number(generator, number);
-        } else {
-            generator.writeString(value.toString());
+            case Boolean flag -> generator.writeBoolean(flag);
+            case Number number -> number(generator, number);
+            case null -> generator.writeNull();
+            default -> generator.writeString(value.toString());
         }
     }
 
     private static void number(JsonGenerator generator, Number number) throws IOException {
-        if (number instanceof Double || number instanceof Float) {
-            generator.writeNumber(number.doubleValue());
-        } else if (number instanceof BigDecimal decimal) {
-            generator.writeNumber(decimal);
-        } else if (number instanceof BigInteger integer) {
-            generator.writeNumber(integer);
-        } else {
-            generator.writeNumber(number.longValue());
+        switch (number) {
+            case Double _, Float _ -> generator.writeNumber(number.doubleValue());
+            case BigDecimal decimal -> generator.writeNumber(decimal);
+            case BigInteger integer -> generator.writeNumber(integer);
+            default -> generator.writeNumber(number.longValue());
         }
     }
 }

@@ -152,23 +152,20 @@ final class Printf {
                 return rejectValue(value);
             }
             boolean isInteger = !(value instanceof Double || value instanceof Float || value instanceof BigDecimal);
-            String digits =
-                    switch (verb) {
-                        case 'v', 'g', 'G' -> TemplateValues.text(number);
-                        case 'f', 'F' ->
-                            new BigDecimal(number.doubleValue())
-                                    .abs()
-                                    .setScale(precision < 0 ? 6 : precision, RoundingMode.HALF_EVEN)
-                                    .toPlainString();
-                        case 'e', 'E' ->
-                            String.format(
-                                    Locale.ROOT,
-                                    "%." + (precision < 0 ? 6 : precision) + "e",
-                                    Math.abs(number.doubleValue()));
-                        case 'c' -> isInteger ? codePoint(number.longValue()) : rejectValue(value);
-                        case 'U' -> isInteger ? String.format("U+%04X", number.longValue()) : rejectValue(value);
-                        default -> isInteger ? formatInteger(number.longValue()) : rejectValue(value);
-                    };
+            String digits = switch (verb) {
+                case 'v', 'g', 'G' -> TemplateValues.text(number);
+                case 'f', 'F' ->
+                    new BigDecimal(number.doubleValue())
+                            .abs()
+                            .setScale(precision < 0 ? 6 : precision, RoundingMode.HALF_EVEN)
+                            .toPlainString();
+                case 'e', 'E' ->
+                    String.format(
+                            Locale.ROOT, "%." + (precision < 0 ? 6 : precision) + "e", Math.abs(number.doubleValue()));
+                case 'c' -> isInteger ? codePoint(number.longValue()) : rejectValue(value);
+                case 'U' -> isInteger ? String.format("U+%04X", number.longValue()) : rejectValue(value);
+                default -> isInteger ? formatInteger(number.longValue()) : rejectValue(value);
+            };
             boolean negative = number.doubleValue() < 0;
             String sign = negative ? "-" : hasFlag('+') ? "+" : hasFlag(' ') ? " " : "";
             String unsigned = digits.startsWith("-") ? digits.substring(1) : digits;
@@ -181,13 +178,12 @@ final class Printf {
         }
 
         private String formatInteger(long number) {
-            int radix =
-                    switch (verb) {
-                        case 'x', 'X' -> 16;
-                        case 'o' -> 8;
-                        case 'b' -> 2;
-                        default -> 10;
-                    };
+            int radix = switch (verb) {
+                case 'x', 'X' -> 16;
+                case 'o' -> 8;
+                case 'b' -> 2;
+                default -> 10;
+            };
             String digits = Long.toString(number, radix).replace("-", "");
             String radixPrefix = !hasFlag('#') || radix == 10 ? "" : radix == 16 ? "0x" : radix == 8 ? "0" : "0b";
             return radixPrefix + "0".repeat(Math.max(0, precision - digits.length())) + digits;

@@ -69,7 +69,7 @@ final class TemplateLexer {
             char c = action.charAt(position);
             if (Character.isWhitespace(c)) {
                 // Whitespace is a token, because ".A .B" is two operands and ".A.B" is one.
-                if (!tokens.isEmpty() && !tokens.get(tokens.size() - 1).equals(" ")) {
+                if (!tokens.isEmpty() && !tokens.getLast().equals(" ")) {
                     tokens.add(" ");
                 }
                 position++;

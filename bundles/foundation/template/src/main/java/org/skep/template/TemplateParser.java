@@ -95,20 +95,16 @@ final class TemplateParser {
     }
 
     private TemplateNode action() {
-        switch (tokens.peek()) {
-            case "if", "with" -> {
-                return nested(this::conditional);
-            }
+        return switch (tokens.peek()) {
+            case "if", "with" -> nested(this::conditional);
             case "range" -> {
                 tokens.take();
-                return nested(this::range);
+                yield nested(this::range);
             }
             case "define", "template", "block", "break", "continue" ->
                 throw TemplateLexer.invalid("'" + tokens.peek() + "' is not supported");
-            default -> {
-                return outputOrAssignment();
-            }
-        }
+            default -> outputOrAssignment();
+        };
     }
 
     private TemplateNode outputOrAssignment() {
@@ -200,7 +196,7 @@ final class TemplateParser {
             entries.forEach((key, value) -> {
                 TemplateScope inner = scope.with(value);
                 if (!names.isEmpty()) {
-                    inner.declare(names.get(names.size() - 1), value);
+                    inner.declare(names.getLast(), value);
                 }
                 if (names.size() > 1) {
                     inner.declare(names.get(0), key);

@@ -231,8 +231,9 @@ class TemplateTest {
                 word + "{{$x}}".repeat(10_000),
                 word + turn.repeat(4) + "{{end}}".repeat(4))) {
             assertThatThrownBy(() -> Template.parse(template).render(data()))
-                    .isInstanceOfSatisfying(SkepException.class, e -> assertThat(e.line())
-                            .containsAnyOf("too wide", "too much output"));
+                    .isInstanceOfSatisfying(
+                            SkepException.class,
+                            e -> assertThat(e.line()).containsAnyOf("too wide", "too much output"));
         }
         assertThat(Template.parse("{{json .}}{{len .Long}}").render(Map.of("Long", "x".repeat(2_000_000))))
                 .endsWith("2000000");

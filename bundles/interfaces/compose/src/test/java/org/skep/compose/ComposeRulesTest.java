@@ -166,10 +166,12 @@ class ComposeRulesTest {
                 .extracting(Mount::getTarget, Mount::getSource)
                 .containsExactly(tuple("/v", "/b"), tuple("/t", ""));
         assertThat(container.getMounts(1).getTmpfsOptions().getSizeBytes()).isEqualTo(2L << 20);
-        assertThat(container.getHost().getDevicesList()).singleElement().matches(device -> device.getSource()
-                .equals("/dev/b"));
-        assertThat(container.getSecretsList()).singleElement().matches(secret -> secret.getSecretName()
-                .equals("two"));
+        assertThat(container.getHost().getDevicesList())
+                .singleElement()
+                .matches(device -> device.getSource().equals("/dev/b"));
+        assertThat(container.getSecretsList())
+                .singleElement()
+                .matches(secret -> secret.getSecretName().equals("two"));
         assertThat(files.service("app").dependsOn().get("db").condition())
                 .isEqualTo(Dependency.Condition.SERVICE_STARTED);
     }

@@ -54,7 +54,7 @@ record DashboardCommandHandler(Lines commandRunner, PluginPanels panels, MemoryB
     void run(Exchange exchange, DashboardUser user, PluginPanels.Location location, BooleanSupplier allowed)
             throws IOException {
         requireInTime(DashboardHandler.parameter(exchange, "deadline", ""));
-        try (MemoryBudget.Reservation ignored = budget.open()) {
+        try (MemoryBudget.Reservation _ = budget.open()) {
             String[] parts = readBody(exchange).split("\0", 3);
             List<String> command = parse(parts[0], location);
             Optional<List<String>> preview =

@@ -144,8 +144,9 @@ public final class SharedSessions {
 
     private Optional<Credential> find(ResourceType<Credential> type, String secret) {
         try {
-            return swarm.localView().get(type, digest(secret)).filter(found -> swarm.now()
-                    .isBefore(found.expiresAt()));
+            return swarm.localView()
+                    .get(type, digest(secret))
+                    .filter(found -> swarm.now().isBefore(found.expiresAt()));
         } catch (SkepException e) {
             // This node is not a manager.
             return Optional.empty();

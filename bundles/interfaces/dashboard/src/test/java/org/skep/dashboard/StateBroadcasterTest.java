@@ -46,17 +46,19 @@ class StateBroadcasterTest {
                 .services(List::of)
                 .networks(List::of)
                 .volumes(List::of)
-                .on(ControlGrpc.getGetManagersMethod(), request -> Managers.newBuilder()
-                        .setAnsweredBy("n1")
-                        .setLeader("n1")
-                        .setTerm(1)
-                        .setCommitIndex(1)
-                        .setAppliedIndex(1)
-                        .setCapacity(CapacityUsage.newBuilder()
-                                .setUsedBytes(1)
-                                .setLimitBytes(4)
-                                .build())
-                        .build());
+                .on(
+                        ControlGrpc.getGetManagersMethod(),
+                        request -> Managers.newBuilder()
+                                .setAnsweredBy("n1")
+                                .setLeader("n1")
+                                .setTerm(1)
+                                .setCommitIndex(1)
+                                .setAppliedIndex(1)
+                                .setCapacity(CapacityUsage.newBuilder()
+                                        .setUsedBytes(1)
+                                        .setLimitBytes(4)
+                                        .build())
+                                .build());
     }
 
     /** Returns a stub of a swarm that contains only nodes and tasks. */

@@ -129,7 +129,7 @@ record OverviewScreen(
         return new Table(
                 List.of("SERVICE", "REPLICAS", "STATE", "IMAGE"),
                 snapshot.objects("services").stream()
-                        .sorted(Comparator.comparing(service ->
+                        .sorted(Comparator.comparingInt(service ->
                                 kinds.indexOf(service.object("status").text("kind"))))
                         .map(service -> List.of(
                                 service.text("name"),

@@ -55,9 +55,10 @@ class OverviewScreenTest {
     private static <T> Stream<String> lines(Outcome.Table<T> table) {
         return Stream.concat(
                 Stream.of(table.columns().get(0).header()),
-                table.rows().stream().map(row -> table.columns().stream()
-                        .map(column -> String.valueOf(column.value().apply(row)))
-                        .collect(Collectors.joining("  "))));
+                table.rows().stream()
+                        .map(row -> table.columns().stream()
+                                .map(column -> String.valueOf(column.value().apply(row)))
+                                .collect(Collectors.joining("  "))));
     }
 
     @Test

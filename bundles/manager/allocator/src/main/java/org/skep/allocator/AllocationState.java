@@ -213,9 +213,10 @@ final class AllocationState {
             return;
         }
         boolean isOnNode = isOnNode(task);
-        addresses(task).forEach(taskAddresses -> taskAddresses
-                .network()
-                .addTask(task.getId(), taskAddresses.attachment().getAddressesList(), isOnNode));
+        addresses(task)
+                .forEach(taskAddresses -> taskAddresses
+                        .network()
+                        .addTask(task.getId(), taskAddresses.attachment().getAddressesList(), isOnNode));
         if (isOnNode) {
             for (String network : swarmNetworkIds(task)) {
                 tasksByNodeAndNetwork
@@ -227,9 +228,10 @@ final class AllocationState {
     }
 
     void remove(Task task) {
-        addresses(task).forEach(taskAddresses -> taskAddresses
-                .network()
-                .release(task.getId(), taskAddresses.attachment().getAddressesList()));
+        addresses(task)
+                .forEach(taskAddresses -> taskAddresses
+                        .network()
+                        .release(task.getId(), taskAddresses.attachment().getAddressesList()));
         for (String network : swarmNetworkIds(task)) {
             tasksByNodeAndNetwork.computeIfPresent(task.getNodeId(), (node, byNetwork) -> {
                 byNetwork.computeIfPresent(network, (any, tasks) -> {

@@ -188,9 +188,10 @@ final class NetworkAddresses {
 
     private void forEachAddress(Collection<String> addresses, BiConsumer<Subnet, Cidr> action) {
         for (String text : addresses) {
-            parse(text).ifPresent(address -> subnets.stream()
-                    .filter(subnet -> subnet.contains(address))
-                    .forEach(subnet -> action.accept(subnet, address)));
+            parse(text)
+                    .ifPresent(address -> subnets.stream()
+                            .filter(subnet -> subnet.contains(address))
+                            .forEach(subnet -> action.accept(subnet, address)));
         }
     }
 

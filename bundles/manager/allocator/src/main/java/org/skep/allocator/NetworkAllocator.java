@@ -48,7 +48,7 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
         view.networks().all().stream()
                 .filter(NetworkAllocator::hasAllocatedSubnet)
                 .filter(network -> network.getSpec().getIpam().getConfigsCount() == 0)
-                .max(Comparator.comparing(
+                .max(Comparator.comparingLong(
                         network -> network.getMeta().getVersion().getIndex()))
                 .ifPresent(newest -> lastSubnet = subnets(newest).findFirst());
         lastVni = new VxlanIds(view).highest();

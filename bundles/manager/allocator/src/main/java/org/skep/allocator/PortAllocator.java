@@ -21,18 +21,22 @@ final class PortAllocator {
     private int nextDynamicPort = FIRST_DYNAMIC_PORT;
 
     void add(Service service) {
-        service.getEndpoint().getPortsList().forEach(config -> PublishedPorts.port(config)
-                .ifPresent(port -> serviceIdsByPort
-                        .computeIfAbsent(port, key -> new HashSet<>())
-                        .add(service.getId())));
+        service.getEndpoint()
+                .getPortsList()
+                .forEach(config -> PublishedPorts.port(config)
+                        .ifPresent(port -> serviceIdsByPort
+                                .computeIfAbsent(port, key -> new HashSet<>())
+                                .add(service.getId())));
     }
 
     void remove(Service service) {
-        service.getEndpoint().getPortsList().forEach(config -> PublishedPorts.port(config)
-                .ifPresent(port -> serviceIdsByPort.computeIfPresent(port, (key, ids) -> {
-                    ids.remove(service.getId());
-                    return ids.isEmpty() ? null : ids;
-                })));
+        service.getEndpoint()
+                .getPortsList()
+                .forEach(config -> PublishedPorts.port(config)
+                        .ifPresent(port -> serviceIdsByPort.computeIfPresent(port, (key, ids) -> {
+                            ids.remove(service.getId());
+                            return ids.isEmpty() ? null : ids;
+                        })));
     }
 
     /** Returns the ID of another service that publishes the port. */

@@ -55,9 +55,11 @@ class AddressAllocationTest {
         @Test
         void allocatesIpv6SubnetWhenEnabled() {
             swarm.network("front", spec -> spec.setIpv6Enabled(true));
-            swarm.network("back", spec -> spec.setIpv6Enabled(true)
-                    .getIpamBuilder()
-                    .addConfigs(IPAMConfig.newBuilder().setSubnet("fd00:7::/64")));
+            swarm.network(
+                    "back",
+                    spec -> spec.setIpv6Enabled(true)
+                            .getIpamBuilder()
+                            .addConfigs(IPAMConfig.newBuilder().setSubnet("fd00:7::/64")));
             swarm.service("web", "front", "back");
 
             assertThat(swarm.network("front").getIpam().getConfigs(1).getSubnet())
@@ -195,12 +197,14 @@ class AddressAllocationTest {
 
         @Test
         void allocatesFromRangeAndSkipsReservedAddresses() {
-            swarm.network("front", spec -> spec.getIpamBuilder()
-                    .addConfigs(IPAMConfig.newBuilder()
-                            .setSubnet("10.1.0.0/24")
-                            .setRange("10.1.0.8/29")
-                            .setGateway("10.1.0.9")
-                            .putReserved("router", "10.1.0.11")));
+            swarm.network(
+                    "front",
+                    spec -> spec.getIpamBuilder()
+                            .addConfigs(IPAMConfig.newBuilder()
+                                    .setSubnet("10.1.0.0/24")
+                                    .setRange("10.1.0.8/29")
+                                    .setGateway("10.1.0.9")
+                                    .putReserved("router", "10.1.0.11")));
             swarm.service("web", "front");
             swarm.tasks("web", 3);
 
@@ -317,9 +321,11 @@ class AddressAllocationTest {
         @Test
         void reservesStaticAddressesOfService() {
             swarm.delayEvents(true);
-            swarm.network("front", spec -> spec.setAttachable(true)
-                    .getIpamBuilder()
-                    .addConfigs(IPAMConfig.newBuilder().setSubnet("10.1.0.0/28")));
+            swarm.network(
+                    "front",
+                    spec -> spec.setAttachable(true)
+                            .getIpamBuilder()
+                            .addConfigs(IPAMConfig.newBuilder().setSubnet("10.1.0.0/28")));
             swarm.service("db", "front");
             swarm.service("web", withStaticAddresses("10.1.0.2", "10.1.0.14"));
             swarm.service("spare", withStaticAddresses("10.1.0.2"));
@@ -344,9 +350,11 @@ class AddressAllocationTest {
 
         @Test
         void allocatesIpv6AddressWhenEnabled() {
-            swarm.network("front", spec -> spec.setIpv6Enabled(true)
-                    .getIpamBuilder()
-                    .addConfigs(IPAMConfig.newBuilder().setSubnet("fd00:1::/64")));
+            swarm.network(
+                    "front",
+                    spec -> spec.setIpv6Enabled(true)
+                            .getIpamBuilder()
+                            .addConfigs(IPAMConfig.newBuilder().setSubnet("fd00:1::/64")));
             swarm.service("web", "front");
 
             assertThat(swarm.virtualIps("web")).containsExactly("10.0.0.2/24", "fd00:1::2/64");
@@ -515,10 +523,12 @@ class AddressAllocationTest {
 
         @Test
         void allocatesIpv6RangeWhenEnabled() {
-            swarm.network("front", spec -> spec.setAttachable(true)
-                    .setIpv6Enabled(true)
-                    .getIpamBuilder()
-                    .addConfigs(IPAMConfig.newBuilder().setSubnet("fd00:1::/64")));
+            swarm.network(
+                    "front",
+                    spec -> spec.setAttachable(true)
+                            .setIpv6Enabled(true)
+                            .getIpamBuilder()
+                            .addConfigs(IPAMConfig.newBuilder().setSubnet("fd00:1::/64")));
 
             assertThat(swarm.ranges("front"))
                     .containsExactly("10.0.0.224/28", "fd00:1::f:fff0/124", "10.0.0.208/28", "fd00:1::f:ffe0/124");
@@ -528,9 +538,11 @@ class AddressAllocationTest {
         @CsvSource({"1,29", "2,28", "3,27", "5,26", "9,25", "17,24", "100,22"})
         void eightAddressesPerNodeSuffice(int hosts, int prefix) {
             AllocatorFixture many = new AllocatorFixture(hosts);
-            many.network("front", spec -> spec.setAttachable(true)
-                    .getIpamBuilder()
-                    .addConfigs(IPAMConfig.newBuilder().setSubnet("10.1.0.0/" + prefix)));
+            many.network(
+                    "front",
+                    spec -> spec.setAttachable(true)
+                            .getIpamBuilder()
+                            .addConfigs(IPAMConfig.newBuilder().setSubnet("10.1.0.0/" + prefix)));
 
             assertThat(many.ranges("front")).hasSize(hosts);
         }
@@ -584,9 +596,11 @@ class AddressAllocationTest {
 
         @Test
         void keepsSmallNetworkForTasks() {
-            swarm.network("front", spec -> spec.setAttachable(true)
-                    .getIpamBuilder()
-                    .addConfigs(IPAMConfig.newBuilder().setSubnet("10.1.0.0/29")));
+            swarm.network(
+                    "front",
+                    spec -> spec.setAttachable(true)
+                            .getIpamBuilder()
+                            .addConfigs(IPAMConfig.newBuilder().setSubnet("10.1.0.0/29")));
             assertThat(swarm.holders()).isEmpty();
 
             swarm.service("web", "front");

@@ -68,10 +68,12 @@ class AddressPropertiesTest {
             swarm.network("small", "10.200.0.0/29");
         }
         if (swarm.view().networks().get("large").isEmpty()) {
-            swarm.network("large", spec -> spec.setAttachable(true)
-                    .setIpv6Enabled(true)
-                    .getIpamBuilder()
-                    .addConfigs(IPAMConfig.newBuilder().setSubnet("10.200.1.0/27")));
+            swarm.network(
+                    "large",
+                    spec -> spec.setAttachable(true)
+                            .setIpv6Enabled(true)
+                            .getIpamBuilder()
+                            .addConfigs(IPAMConfig.newBuilder().setSubnet("10.200.1.0/27")));
         }
     }
 

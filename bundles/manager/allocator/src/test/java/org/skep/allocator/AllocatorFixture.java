@@ -106,8 +106,9 @@ final class AllocatorFixture {
     }
 
     void network(String name, String subnet) {
-        network(name, spec -> spec.getIpamBuilder()
-                .addConfigs(IPAMConfig.newBuilder().setSubnet(subnet)));
+        network(
+                name,
+                spec -> spec.getIpamBuilder().addConfigs(IPAMConfig.newBuilder().setSubnet(subnet)));
     }
 
     void service(String name, Consumer<ServiceSpec.Builder> more) {

@@ -158,8 +158,11 @@ public final class DispatcherService implements BindableService, DispatcherGrpc.
     }
 
     public static String callerNodeId() {
-        return RpcCaller.current().identity().map(NodeIdentity::nodeId).orElseThrow(() -> Status.PERMISSION_DENIED
-                .withDescription("only nodes of this swarm can open a session")
-                .asRuntimeException());
+        return RpcCaller.current()
+                .identity()
+                .map(NodeIdentity::nodeId)
+                .orElseThrow(() -> Status.PERMISSION_DENIED
+                        .withDescription("only nodes of this swarm can open a session")
+                        .asRuntimeException());
     }
 }

@@ -149,6 +149,6 @@ public final class FakeWorker implements SessionListener {
     }
 
     public AssignmentsMessage lastAssignments() {
-        return assignments.get(assignments.size() - 1);
+        return assignments.getLast();
     }
 }

@@ -156,8 +156,9 @@ class RandomFaultConvergenceTest {
                 .toList();
         if (!running.isEmpty()) {
             Task task = pick(running);
-            record("fail " + task.getServiceId() + "." + task.getSlot(), () -> workers.get(task.getNodeId())
-                    .report(task.getId(), TaskState.FAILED));
+            record(
+                    "fail " + task.getServiceId() + "." + task.getSlot(),
+                    () -> workers.get(task.getNodeId()).report(task.getId(), TaskState.FAILED));
         }
     }
 

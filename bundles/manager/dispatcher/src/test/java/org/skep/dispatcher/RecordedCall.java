@@ -45,7 +45,7 @@ final class RecordedCall<Q, A> implements ClientResponseObserver<Q, A> {
     }
 
     A last() {
-        return messages.get(messages.size() - 1);
+        return messages.getLast();
     }
 
     Status.Code code() {

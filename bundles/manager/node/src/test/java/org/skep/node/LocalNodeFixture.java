@@ -145,7 +145,7 @@ abstract class LocalNodeFixture {
         }
 
         boolean initializesSwarm() {
-            return starts.get(starts.size() - 1) != ManagerStart.JOIN || restarted;
+            return starts.getLast() != ManagerStart.JOIN || restarted;
         }
 
         Node ready(Node node) {
@@ -305,7 +305,8 @@ abstract class LocalNodeFixture {
     }
 
     static void assertCode(String code, org.assertj.core.api.ThrowableAssert.ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(SkepException.class, e -> assertThat(e.code())
-                .isEqualTo(code));
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        SkepException.class, e -> assertThat(e.code()).isEqualTo(code));
     }
 }

@@ -267,8 +267,9 @@ class NodeLeaveTest extends LocalNodeFixture {
         leaving.interrupt();
         leaving.join();
 
-        assertThat(told.get()).isInstanceOfSatisfying(SkepException.class, e -> assertThat(e.code())
-                .isEqualTo("TASKS_LEFT_BEHIND"));
+        assertThat(told.get())
+                .isInstanceOfSatisfying(
+                        SkepException.class, e -> assertThat(e.code()).isEqualTo("TASKS_LEFT_BEHIND"));
         assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.INACTIVE);
         assertThat(directory.resolve("node.json")).doesNotExist();
     }

@@ -188,9 +188,12 @@ class NodeRestartTest extends LocalNodeFixture {
         assertThat(node.status().warning()).isEmpty();
 
         host.remove("eth0").add("eth0", "10.0.0.77");
-        eventually("the status has a warning", () -> node.status()
-                .warning()
-                .startsWith("this host no longer has its advertise address 10.0.0.1; its addresses are 10.0.0.77"));
+        eventually(
+                "the status has a warning",
+                () -> node.status()
+                        .warning()
+                        .startsWith(
+                                "this host no longer has its advertise address 10.0.0.1; its addresses are 10.0.0.77"));
         assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.ACTIVE);
 
         host.add("eth1", "10.0.0.1");
@@ -209,8 +212,9 @@ class NodeRestartTest extends LocalNodeFixture {
                 0));
         host.remove("eth1").add("eth1", "192.0.2.7");
 
-        eventually("the data path address is updated", () -> addresses().stream()
-                .anyMatch(now -> now.dataPath().equals("192.0.2.7")));
+        eventually(
+                "the data path address is updated",
+                () -> addresses().stream().anyMatch(now -> now.dataPath().equals("192.0.2.7")));
     }
 
     @Test
@@ -235,8 +239,9 @@ class NodeRestartTest extends LocalNodeFixture {
 
         host.remove("eth0").add("eth0", "10.0.0.77");
 
-        eventually("address", () -> addresses().stream()
-                .anyMatch(now -> now.advertise().equals(new Endpoint("10.0.0.77", 2377))));
+        eventually(
+                "address",
+                () -> addresses().stream().anyMatch(now -> now.advertise().equals(new Endpoint("10.0.0.77", 2377))));
         assertThat(components.events).isEmpty();
     }
 

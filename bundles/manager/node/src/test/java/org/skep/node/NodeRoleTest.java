@@ -207,8 +207,9 @@ class NodeRoleTest extends LocalNodeFixture {
         node.leave(false);
         join("worker");
         sendSessionUpdate(1, false, false, "roots of another swarm");
-        eventually("a lower version from a new swarm is accepted", () -> keys.calls()
-                .contains("trust roots of another swarm"));
+        eventually(
+                "a lower version from a new swarm is accepted",
+                () -> keys.calls().contains("trust roots of another swarm"));
     }
 
     @Test

@@ -85,10 +85,13 @@ final class ConstraintEnforcer implements Reconciler {
                 rejected.add(task.getId());
             }
         }
-        Batches.update(store, rejected, (tx, id) -> tx.tasks()
-                .get(id)
-                .filter(ConstraintEnforcer::isActiveOnNode)
-                .ifPresent(task -> tx.update(toRejected(task))));
+        Batches.update(
+                store,
+                rejected,
+                (tx, id) -> tx.tasks()
+                        .get(id)
+                        .filter(ConstraintEnforcer::isActiveOnNode)
+                        .ifPresent(task -> tx.update(toRejected(task))));
     }
 
     private static boolean isActiveOnNode(Task task) {

@@ -303,10 +303,14 @@ final class ServiceReconciler implements Reconciler {
                 .filter(task -> !TaskStates.isMarkedForRemoval(task))
                 .map(Task::getId)
                 .toList();
-        Batches.update(store, tasks, (tx, id) -> tx.tasks()
-                .get(id)
-                .filter(task -> !TaskStates.isMarkedForRemoval(task))
-                .ifPresent(task -> tx.update(
-                        task.toBuilder().setDesiredState(TaskState.REMOVE).build())));
+        Batches.update(
+                store,
+                tasks,
+                (tx, id) -> tx.tasks()
+                        .get(id)
+                        .filter(task -> !TaskStates.isMarkedForRemoval(task))
+                        .ifPresent(task -> tx.update(task.toBuilder()
+                                .setDesiredState(TaskState.REMOVE)
+                                .build())));
     }
 }

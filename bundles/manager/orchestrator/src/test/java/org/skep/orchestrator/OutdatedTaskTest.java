@@ -46,32 +46,43 @@ class OutdatedTaskTest {
                 change("labels", false, spec -> spec.getAnnotationsBuilder().putLabels("a", "b")),
                 change("replicas", false, spec -> spec.getReplicatedBuilder().setReplicas(9)),
                 change("update", false, spec -> spec.getUpdateBuilder().setParallelism(9)),
-                change("image", true, spec -> spec.getTaskBuilder()
-                        .getContainerBuilder()
-                        .setImage("v2")),
+                change(
+                        "image",
+                        true,
+                        spec -> spec.getTaskBuilder().getContainerBuilder().setImage("v2")),
                 change("another name of the image", false, spec -> {
                     ContainerSpec.Builder container = spec.getTaskBuilder().getContainerBuilder();
                     container.setImage(container.getImage() + ":latest");
                 }),
-                change("environment", true, spec -> spec.getTaskBuilder()
-                        .getContainerBuilder()
-                        .addEnv("A=b")),
+                change(
+                        "environment",
+                        true,
+                        spec -> spec.getTaskBuilder().getContainerBuilder().addEnv("A=b")),
                 change("force", true, spec -> spec.getTaskBuilder().setForceUpdate(1)),
-                change("limits", true, spec -> spec.getTaskBuilder()
-                        .getResourcesBuilder()
-                        .getLimitsBuilder()
-                        .setNanoCpus(1)),
-                change("restart", true, spec -> spec.getTaskBuilder()
-                        .getRestartBuilder()
-                        .setMaxAttempts(3)),
-                change("ports", true, spec -> spec.getEndpointBuilder()
-                        .addPorts(PortConfig.newBuilder().setTargetPort(80))),
-                change("constraint that is met", false, spec -> spec.getTaskBuilder()
-                        .getPlacementBuilder()
-                        .addConstraints("node.hostname==n1")),
-                change("constraint that is not met", true, spec -> spec.getTaskBuilder()
-                        .getPlacementBuilder()
-                        .addConstraints("node.hostname==n2")),
+                change(
+                        "limits",
+                        true,
+                        spec -> spec.getTaskBuilder()
+                                .getResourcesBuilder()
+                                .getLimitsBuilder()
+                                .setNanoCpus(1)),
+                change(
+                        "restart",
+                        true,
+                        spec -> spec.getTaskBuilder().getRestartBuilder().setMaxAttempts(3)),
+                change(
+                        "ports",
+                        true,
+                        spec -> spec.getEndpointBuilder()
+                                .addPorts(PortConfig.newBuilder().setTargetPort(80))),
+                change(
+                        "constraint that is met",
+                        false,
+                        spec -> spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.hostname==n1")),
+                change(
+                        "constraint that is not met",
+                        true,
+                        spec -> spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.hostname==n2")),
                 change("constraint that is met, and image", true, spec -> {
                     spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.hostname==n1");
                     spec.getTaskBuilder().getContainerBuilder().setImage("v2");

@@ -118,9 +118,13 @@ final class SchedulingDecisions {
      */
     List<Task> commit() throws InterruptedException {
         Batches.update(
-                store, decided, decision -> 1 + decision.edits().after().size(), (tx, decision) -> decision.task()
-                        .ifPresentOrElse(task -> write(tx, task, decision.edits()), () -> decision.edits()
-                                .tryApply(tx)));
+                store,
+                decided,
+                decision -> 1 + decision.edits().after().size(),
+                (tx, decision) -> decision.task()
+                        .ifPresentOrElse(
+                                task -> write(tx, task, decision.edits()),
+                                () -> decision.edits().tryApply(tx)));
         return dropped;
     }
 

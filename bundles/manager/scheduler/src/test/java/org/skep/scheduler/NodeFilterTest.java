@@ -36,14 +36,18 @@ class NodeFilterTest extends SchedulerFixture {
     @ParameterizedTest
     @CsvSource({"PAUSE, READY", "DRAIN, READY", "ACTIVE, DOWN", "ACTIVE, UNKNOWN", "ACTIVE, DISCONNECTED"})
     void waitsForUnavailableNodes(Availability availability, NodeStatus.State state) {
-        node("n1", node -> node.setSpec(NodeSpec.newBuilder().setAvailability(availability))
-                .setStatus(NodeStatus.newBuilder().setState(state)));
+        node(
+                "n1",
+                node -> node.setSpec(NodeSpec.newBuilder().setAvailability(availability))
+                        .setStatus(NodeStatus.newBuilder().setState(state)));
         String id = task("web", task -> task);
         assertThat(status(id).getState()).isEqualTo(TaskState.PENDING);
         assertThat(status(id).getErr()).isEqualTo("no suitable node (1 node not available for new tasks)");
 
-        change("n1", node -> node.setSpec(NodeSpec.newBuilder().setAvailability(Availability.ACTIVE))
-                .setStatus(NodeStatus.newBuilder().setState(NodeStatus.State.READY)));
+        change(
+                "n1",
+                node -> node.setSpec(NodeSpec.newBuilder().setAvailability(Availability.ACTIVE))
+                        .setStatus(NodeStatus.newBuilder().setState(NodeStatus.State.READY)));
         assertThat(status(id).getState()).isEqualTo(TaskState.ASSIGNED);
     }
 

@@ -170,12 +170,18 @@ class StartOrderTest extends SchedulerFixture {
         String web = web(Condition.HEALTHY);
         change("n1", node -> node.setStatus(NodeStatus.newBuilder().setState(NodeStatus.State.UNKNOWN)));
         node("n2");
-        String db = task("db", task -> task.setNodeId("n1")
-                .setStatus(TaskStatus.newBuilder().setState(TaskState.RUNNING).setBootId("first")));
+        String db = task(
+                "db",
+                task -> task.setNodeId("n1")
+                        .setStatus(TaskStatus.newBuilder()
+                                .setState(TaskState.RUNNING)
+                                .setBootId("first")));
         assertThat(starts(web)).isFalse();
 
-        change("n1", node -> node.setStatus(NodeStatus.newBuilder().setState(NodeStatus.State.READY))
-                .setDescription(node.getDescription().toBuilder().setBootId("second")));
+        change(
+                "n1",
+                node -> node.setStatus(NodeStatus.newBuilder().setState(NodeStatus.State.READY))
+                        .setDescription(node.getDescription().toBuilder().setBootId("second")));
         loops.advance(Duration.ofMinutes(1));
         assertThat(starts(web)).isFalse();
         report(db, TaskState.FAILED);

@@ -290,9 +290,11 @@ class VolumeSchedulingTest extends SchedulerFixture {
     void waitsForChoiceBetweenSeparateData() {
         String old = runOnA(RelocatePolicy.COPY, 1);
         // A search has found both copies, and no record names the service.
-        changeVolume("data", volume -> volume.setLocations(
-                        0, volume.getLocations(0).toBuilder().clearServices())
-                .addLocations(VolumeLocation.newBuilder().setNodeId("b").setHostname("host-b")));
+        changeVolume(
+                "data",
+                volume -> volume.setLocations(
+                                0, volume.getLocations(0).toBuilder().clearServices())
+                        .addLocations(VolumeLocation.newBuilder().setNodeId("b").setHostname("host-b")));
 
         String task = replace(old);
 
@@ -307,8 +309,10 @@ class VolumeSchedulingTest extends SchedulerFixture {
         String task = task("db", both(mounting("slot-{{.Task.Slot}}"), builder -> builder.setSlot(2)));
         assertThat(status(task).getState()).isEqualTo(TaskState.PENDING);
 
-        changeVolume("slot-2", volume -> volume.setSearched(true)
-                .addLocations(VolumeLocation.newBuilder().setNodeId("a")));
+        changeVolume(
+                "slot-2",
+                volume -> volume.setSearched(true)
+                        .addLocations(VolumeLocation.newBuilder().setNodeId("a")));
 
         assertThat(find(task).getNodeId()).isEqualTo("a");
     }

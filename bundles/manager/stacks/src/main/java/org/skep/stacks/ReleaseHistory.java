@@ -70,8 +70,8 @@ record ReleaseHistory(String stack, List<Revision> newestFirst) {
                 .orElseThrow(() -> SkepException.user(
                         "NO_SUCH_REVISION",
                         "stack " + stack + " has no revision " + Long.toUnsignedString(number),
-                        "specify a revision from "
-                                + newestFirst.get(newestFirst.size() - 1).getNumber() + " to " + newest().getNumber()));
+                        "specify a revision from " + newestFirst.getLast().getNumber() + " to "
+                                + newest().getNumber()));
     }
 
     /** Whether an awaited job had completed in the target, and the data still has the job's work. */
@@ -84,7 +84,7 @@ record ReleaseHistory(String stack, List<Revision> newestFirst) {
         }
         // After an unsuccessful release, the job that was serving may be older than the job in the target's files.
         boolean succeeded = target.getRelease().getResult() == Result.SUCCEEDED;
-        Revision next = number == 0 ? newest() : later.get(later.size() - 1);
+        Revision next = number == 0 ? newest() : later.getLast();
         return (number == 0 || succeeded) && next.getRelease().getAwaitedJobsOrDefault(job, succeeded);
     }
 

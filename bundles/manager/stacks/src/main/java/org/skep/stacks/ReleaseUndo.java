@@ -257,13 +257,15 @@ final class ReleaseUndo {
     /** Old tasks receive the updates of the content that the release has dropped. */
     private ServiceSpec withLaterContent(ServiceSpec merged, ServiceSpec released, ServiceSpec current) {
         return withRotatedSecrets(
-                ContentKind.withAllVersions(merged, (kind, use) -> kind.references(current).stream()
-                        .filter(served -> served.name().equals(use.name())
-                                && !new ContentReader<>(kind, view).isUsedBy(released, use.name()))
-                        .filter(served -> !fromFiles)
-                        .findFirst()
-                        .orElse(use)
-                        .id()),
+                ContentKind.withAllVersions(
+                        merged,
+                        (kind, use) -> kind.references(current).stream()
+                                .filter(served -> served.name().equals(use.name())
+                                        && !new ContentReader<>(kind, view).isUsedBy(released, use.name()))
+                                .filter(served -> !fromFiles)
+                                .findFirst()
+                                .orElse(use)
+                                .id()),
                 current);
     }
 

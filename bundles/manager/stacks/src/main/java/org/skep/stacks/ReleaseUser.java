@@ -19,8 +19,9 @@ final class ReleaseUser {
     private ReleaseUser() {}
 
     static void store(ReleaseRecord.Builder record, View view) {
-        CallAuthorization.current().map(CallAuthorization::caller).ifPresent(caller -> record.setCaller(caller)
-                .setUserId(userId(view, caller.getUser())));
+        CallAuthorization.current()
+                .map(CallAuthorization::caller)
+                .ifPresent(caller -> record.setCaller(caller).setUserId(userId(view, caller.getUser())));
     }
 
     /** @throws SkepException if a {@code stack rollback} of the user would fail */

@@ -52,8 +52,11 @@ record ReplacedServices(String stack, List<Service> before, View view, List<Stac
                 .anyMatch(old -> view.services().get(old.getId()).isEmpty()
                         && !ServiceReplacement.runningTasks(view, old).isEmpty());
         if (stopsTasks) {
-            requireImages(store, view, changes, change -> before.stream()
-                    .noneMatch(old -> old.getId().equals(change.getId())));
+            requireImages(
+                    store,
+                    view,
+                    changes,
+                    change -> before.stream().noneMatch(old -> old.getId().equals(change.getId())));
         }
     }
 

@@ -265,11 +265,12 @@ public final class StackOperations implements ControlMethods {
         return deployment -> {
             stackNetworks.forEach(deployment::deployNetwork);
             stackVolumes.forEach(deployment::deployVolume);
-            stack.getVolumesList().forEach(declared -> deployment
-                    .applyVolumeSettings(declared, rollback)
-                    // A removed schedule must not fail a rollback.
-                    .filter(any -> !rollback)
-                    .ifPresent(volume -> volumes.requireRestorable(volume, declared)));
+            stack.getVolumesList()
+                    .forEach(declared -> deployment
+                            .applyVolumeSettings(declared, rollback)
+                            // A removed schedule must not fail a rollback.
+                            .filter(any -> !rollback)
+                            .ifPresent(volume -> volumes.requireRestorable(volume, declared)));
         };
     }
 
@@ -358,13 +359,16 @@ public final class StackOperations implements ControlMethods {
             }
         }
         Consumer<StackDeployment> prepared = prepare(spec, /* rollback= */ true);
-        return DryRunAbort.update(store, dryRun, tx -> Stream.of(
-                        writer.write(tx, spec, prepared, serviceWriter, by),
-                        lastChange.apply(tx),
-                        restorable.warnings(),
-                        writer.warnings())
-                .flatMap(List::stream)
-                .toList());
+        return DryRunAbort.update(
+                store,
+                dryRun,
+                tx -> Stream.of(
+                                writer.write(tx, spec, prepared, serviceWriter, by),
+                                lastChange.apply(tx),
+                                restorable.warnings(),
+                                writer.warnings())
+                        .flatMap(List::stream)
+                        .toList());
     }
 
     static Revision.Builder revision(StackSpec files, Requester by, String commit) {
@@ -382,9 +386,13 @@ public final class StackOperations implements ControlMethods {
         NameValidator.checkNotBlank("stack", stack);
         store.requireLeader();
         View view = store.unfilteredView();
-        extensions.secrets().checkUnused(view, secretNames(view, stack).toList(), services -> SpecsInUse.required(
-                        view, services)
-                .filter(isRemoved(stack, all -> true).negate()));
+        extensions
+                .secrets()
+                .checkUnused(
+                        view,
+                        secretNames(view, stack).toList(),
+                        services -> SpecsInUse.required(view, services)
+                                .filter(isRemoved(stack, all -> true).negate()));
         return store.update(tx -> {
             List<StackChange> changes = new ArrayList<>();
             Revisions.forget(tx, Revisions.ofStack(stack));

@@ -27,13 +27,14 @@ public record StackRevisionBuilder(StackMembers members) {
     StackSpec afterRollback(StackSpec target) {
         StackSpec.Builder files =
                 target.toBuilder().clearServices().addAllServices(build(target).getServicesList());
-        files.getServicesBuilderList().forEach(file -> members.view()
-                .services()
-                .named(file.getAnnotations().getName())
-                .map(service ->
-                        ContentKind.withoutVersionIds(StackObjects.withNetworkNames(service.getSpec(), members.view())))
-                .filter(restored -> StackObjects.settingsDiffer(file.build(), restored))
-                .ifPresent(restored -> file.clear().mergeFrom(restored)));
+        files.getServicesBuilderList()
+                .forEach(file -> members.view()
+                        .services()
+                        .named(file.getAnnotations().getName())
+                        .map(service -> ContentKind.withoutVersionIds(
+                                StackObjects.withNetworkNames(service.getSpec(), members.view())))
+                        .filter(restored -> StackObjects.settingsDiffer(file.build(), restored))
+                        .ifPresent(restored -> file.clear().mergeFrom(restored)));
         return files.build();
     }
 

@@ -22,7 +22,7 @@ final class StackSpecDiff {
         return Stream.concat(now.keySet().stream(), old.keySet().stream())
                 .distinct()
                 .filter(key -> !Objects.equals(old.get(key), now.get(key)))
-                .sorted(Comparator.comparing(key -> StackObjects.NOUNS.indexOf(key.noun())))
+                .sorted(Comparator.comparingInt(key -> StackObjects.NOUNS.indexOf(key.noun())))
                 .map(key -> change(key.noun(), key.name(), old.get(key), now.get(key)))
                 .toList();
     }

@@ -135,9 +135,12 @@ class StackOperationsTest {
 
     @Test
     void invalidStackChangesNothing() {
-        StackSpec wrong = shop("one", service("shop_web", spec -> {}), service("shop_db", spec -> spec.getTaskBuilder()
-                .getNetworksBuilder(0)
-                .setTarget("nowhere")));
+        StackSpec wrong = shop(
+                "one",
+                service("shop_web", spec -> {}),
+                service(
+                        "shop_db",
+                        spec -> spec.getTaskBuilder().getNetworksBuilder(0).setTarget("nowhere")));
 
         assertRefused("NOT_FOUND", "shop_db: no such network: nowhere", () -> deploy(wrong));
 
@@ -364,17 +367,20 @@ class StackOperationsTest {
     void moreReplicasRestartNothing() {
         deploy(shop());
 
-        assertThat(deploy(shop("one", service("shop_web", spec -> spec.getReplicatedBuilder()
-                        .setReplicas(3)))))
+        assertThat(deploy(shop(
+                        "one",
+                        service("shop_web", spec -> spec.getReplicatedBuilder().setReplicas(3)))))
                 .containsExactly("UPDATE shop_web");
     }
 
     @Test
     void keepsDigestWhenImageIsUnresolved() {
         String digest = "nginx:1.27@sha256:" + "a".repeat(64);
-        deploy(shop("one", service("shop_web", spec -> spec.getTaskBuilder()
-                .getContainerBuilder()
-                .setImage(digest))));
+        deploy(shop(
+                "one",
+                service(
+                        "shop_web",
+                        spec -> spec.getTaskBuilder().getContainerBuilder().setImage(digest))));
 
         assertThat(deploy(shop())).isEmpty();
 
@@ -656,9 +662,11 @@ class StackOperationsTest {
 
         stacks.remove("shop");
         assertThat(network().getPendingDelete()).isTrue();
-        assertRefused("IN_USE_BRIEFLY", "is being removed", () -> new ServiceOperations(
-                        manager.access, new PlacementStrategyRegistry(), manager.drivers)
-                .create(ManagerFixture.attached("other", "shop_default"), ANN));
+        assertRefused(
+                "IN_USE_BRIEFLY",
+                "is being removed",
+                () -> new ServiceOperations(manager.access, new PlacementStrategyRegistry(), manager.drivers)
+                        .create(ManagerFixture.attached("other", "shop_default"), ANN));
         deploy(shop());
 
         assertThat(network().getPendingDelete()).isFalse();
@@ -714,10 +722,15 @@ class StackOperationsTest {
     }
 
     private static StackSpec job(Map<String, String> labels) {
-        return shop("one", service("shop_web", spec -> spec.setReplicatedJob(
-                        ReplicatedJob.newBuilder().setMaxConcurrent(1).setTotalCompletions(1))
-                .getAnnotationsBuilder()
-                .putAllLabels(labels)));
+        return shop(
+                "one",
+                service(
+                        "shop_web",
+                        spec -> spec.setReplicatedJob(ReplicatedJob.newBuilder()
+                                        .setMaxConcurrent(1)
+                                        .setTotalCompletions(1))
+                                .getAnnotationsBuilder()
+                                .putAllLabels(labels)));
     }
 
     @Test

@@ -230,20 +230,18 @@ final class DataTableRun implements DataObserver {
         boolean isSecondWriter = next.filter(task ->
                         secondWriters.contains(task.task.id() + before.mount().target()))
                 .isPresent();
-        boolean isTrue =
-                switch (promised) {
-                    case KEEPS, MOVES ->
-                        next.filter(task -> hasMarkers(task, before)).isPresent()
-                                && (!isSecondWriter || before.row().getShared());
-                    case TWO_WRITERS -> isSecondWriter;
-                    case WAITS -> next.isEmpty();
-                    case BLOCKS -> before.container().isWorking();
-                    default ->
-                        next.filter(task -> !found.get(
-                                                task.task.id() + before.mount().target())
-                                        .contains(before.container().task.id()))
-                                .isPresent();
-                };
+        boolean isTrue = switch (promised) {
+            case KEEPS, MOVES ->
+                next.filter(task -> hasMarkers(task, before)).isPresent()
+                        && (!isSecondWriter || before.row().getShared());
+            case TWO_WRITERS -> isSecondWriter;
+            case WAITS -> next.isEmpty();
+            case BLOCKS -> before.container().isWorking();
+            default ->
+                next.filter(task -> !found.get(task.task.id() + before.mount().target())
+                                .contains(before.container().task.id()))
+                        .isPresent();
+        };
         covered.addAll(List.of(operation + " " + promised, before.row().getType() + " " + promised));
         world.require(
                 isTrue,

@@ -11,11 +11,13 @@ class DataTableTest {
     @Test
     @Tag("seeded")
     void tableIsTrue() throws IOException {
-        DataTableRun.SEEDS.check(80).ifPresent(covered -> assertThat(covered)
-                .containsAll(DataTableFile.SOURCES)
-                .contains("update KEEPS", "update TWO_WRITERS", "redeploy", "reboot WAITS")
-                .contains("ANONYMOUS KEEPS", "ANONYMOUS STARTS_EMPTY", "ANONYMOUS WAITS")
-                .contains("drain MOVES", "drain BLOCKS", "drain WAITS", "drain STARTS_EMPTY", "drain KEEPS")
-                .contains("failure WAITS", "failure STARTS_EMPTY", "failure KEEPS"));
+        DataTableRun.SEEDS
+                .check(80)
+                .ifPresent(covered -> assertThat(covered)
+                        .containsAll(DataTableFile.SOURCES)
+                        .contains("update KEEPS", "update TWO_WRITERS", "redeploy", "reboot WAITS")
+                        .contains("ANONYMOUS KEEPS", "ANONYMOUS STARTS_EMPTY", "ANONYMOUS WAITS")
+                        .contains("drain MOVES", "drain BLOCKS", "drain WAITS", "drain STARTS_EMPTY", "drain KEEPS")
+                        .contains("failure WAITS", "failure STARTS_EMPTY", "failure KEEPS"));
     }
 }

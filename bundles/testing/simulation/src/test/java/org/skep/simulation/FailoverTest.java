@@ -92,8 +92,10 @@ class FailoverTest extends StackFixture implements DataObserver {
         world.time.advance(50);
 
         assertRunsOn(second, "saved");
-        assertThat(conditions()).hasSize(2).allSatisfy(alert -> assertThat(alert.summary())
-                .contains("lacks the writes on node host1 after", "--use-node host1"));
+        assertThat(conditions())
+                .hasSize(2)
+                .allSatisfy(alert -> assertThat(alert.summary())
+                        .contains("lacks the writes on node host1 after", "--use-node host1"));
     }
 
     @Test

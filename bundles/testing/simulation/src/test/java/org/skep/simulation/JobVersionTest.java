@@ -131,9 +131,12 @@ class JobVersionTest {
         awaited = false;
         deploy("", "v1", "good1");
         assertThat(run("config update app_schema -", "v2")).contains(NOT_RUN);
-        world.clients.dockerUpdate(Clients.ADMIN, service("app_web"), spec -> spec.addDependsOnBuilder()
-                .setService("app_migrate")
-                .setCondition(ServiceDependency.Condition.COMPLETED));
+        world.clients.dockerUpdate(
+                Clients.ADMIN,
+                service("app_web"),
+                spec -> spec.addDependsOnBuilder()
+                        .setService("app_migrate")
+                        .setCondition(ServiceDependency.Condition.COMPLETED));
         world.time.advance(30);
         assertThat(schemas()).containsExactly("v1", "v2");
     }

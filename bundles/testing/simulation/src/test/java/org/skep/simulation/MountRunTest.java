@@ -14,10 +14,12 @@ class MountRunTest {
     @Test
     @Tag("seeded")
     void tasksKeepTheirData() throws IOException {
-        MountRun.SEEDS.check(60).ifPresent(covered -> assertThat(covered)
-                .containsAll(MountFile.STORAGE)
-                .containsAll(MountFile.OTHER_USERS)
-                .contains("blog", "image", "constraint", "rename", "mode"));
+        MountRun.SEEDS
+                .check(60)
+                .ifPresent(covered -> assertThat(covered)
+                        .containsAll(MountFile.STORAGE)
+                        .containsAll(MountFile.OTHER_USERS)
+                        .contains("blog", "image", "constraint", "rename", "mode"));
     }
 
     @ParameterizedTest

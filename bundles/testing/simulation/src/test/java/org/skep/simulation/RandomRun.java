@@ -143,8 +143,10 @@ final class RandomRun {
         String kind = dice.oneOf("secret", "config", "service");
         if (kind.equals("service")) {
             world.log(user.user() + "> docker service update --force " + Names.of(service));
-            world.clients.dockerUpdate(user, service, spec -> spec.getTaskBuilder()
-                    .setForceUpdate(spec.getTask().getForceUpdate() + 1));
+            world.clients.dockerUpdate(
+                    user,
+                    service,
+                    spec -> spec.getTaskBuilder().setForceUpdate(spec.getTask().getForceUpdate() + 1));
         } else {
             world.run(user, kind + " update -d app_" + kind + " -", "content " + dice.between(1, 99));
         }
@@ -156,9 +158,10 @@ final class RandomRun {
                 return world.run(
                         user, "service update --no-resolve-image --image " + image + " " + Names.of(service), "");
             }
-            Clients.Result result = world.clients.dockerUpdate(user, service, spec -> spec.getTaskBuilder()
-                    .getContainerBuilder()
-                    .setImage(image));
+            Clients.Result result = world.clients.dockerUpdate(
+                    user,
+                    service,
+                    spec -> spec.getTaskBuilder().getContainerBuilder().setImage(image));
             world.log(user.user() + "> docker service update --image " + image + " " + Names.of(service) + ": "
                     + result.output().strip());
             return result;

@@ -148,9 +148,10 @@ final class RollbackRun {
         world.view().services().named("app_" + name).ifPresent(service -> {
             String before = serving().get(name);
             world.log("docker service update --image " + image + " " + name);
-            world.clients.dockerUpdate(Clients.ADMIN, service, spec -> spec.getTaskBuilder()
-                    .getContainerBuilder()
-                    .setImage(image));
+            world.clients.dockerUpdate(
+                    Clients.ADMIN,
+                    service,
+                    spec -> spec.getTaskBuilder().getContainerBuilder().setImage(image));
             settle();
             if (image.equals(serving().get(name)) && !image.equals(before)) {
                 updatedLater.add(name);

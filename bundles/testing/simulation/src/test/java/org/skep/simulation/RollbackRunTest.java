@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 class RollbackRunTest {
     @Test
     void rollbacksReturnToWhatWasServing() throws IOException {
-        RollbackRun.SEEDS.check(30).ifPresent(covered -> assertThat(covered)
-                .contains("rollback", "automatic rollback", "later update"));
+        RollbackRun.SEEDS
+                .check(30)
+                .ifPresent(covered -> assertThat(covered).contains("rollback", "automatic rollback", "later update"));
     }
 }

@@ -183,8 +183,10 @@ class RollbackTest {
     void dockerClientIsWarnedAboutRemovedRoute() {
         deploy("", "web: {image: web, x-skep: {routes: ['shop.test:80']}}");
         assertThat(world.clients
-                        .dockerUpdate(Clients.ADMIN, world.services().get(0), spec -> spec.getAnnotationsBuilder()
-                                .removeLabels("skep.route"))
+                        .dockerUpdate(
+                                Clients.ADMIN,
+                                world.services().get(0),
+                                spec -> spec.getAnnotationsBuilder().removeLabels("skep.route"))
                         .output())
                 .contains("removes the route shop.test:80");
     }

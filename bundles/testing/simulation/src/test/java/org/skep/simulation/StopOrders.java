@@ -125,11 +125,12 @@ final class StopOrders {
                 "a stop is ordered only if the image exists",
                 container);
         world.require(
-                destinations.stream().anyMatch(host -> spec.getContainer().getMountsList().stream()
-                        .allMatch(mount -> new HostRules(world).hasSource(host, mount)
-                                || awaitsMove && isLocalSource(host, mount)
-                                || service.getSpec().hasGlobal()
-                                        && mount.getTarget().equals(Markers.OWNER_TARGET))),
+                destinations.stream()
+                        .anyMatch(host -> spec.getContainer().getMountsList().stream()
+                                .allMatch(mount -> new HostRules(world).hasSource(host, mount)
+                                        || awaitsMove && isLocalSource(host, mount)
+                                        || service.getSpec().hasGlobal()
+                                                && mount.getTarget().equals(Markers.OWNER_TARGET))),
                 "a stop is ordered only if a host can run the replacement with its data",
                 container);
     }

@@ -15,22 +15,23 @@ class VolumeDataModelTest {
     void noSequenceLosesDataOrUsesOutdatedDataSilently() throws IOException {
         Seeds seeds = new Seeds(STEPS, VolumeRun::run);
 
-        seeds.check(80).ifPresent(covered -> assertThat(covered)
-                .as("the commands that had an effect")
-                .contains(
-                        "deploy",
-                        "remove",
-                        "scale",
-                        "drain",
-                        "move",
-                        "backup",
-                        "retention",
-                        "restore",
-                        "failover",
-                        "start-empty",
-                        "use-node",
-                        "volume rm",
-                        "swarm restore",
-                        "force-new-cluster"));
+        seeds.check(80)
+                .ifPresent(covered -> assertThat(covered)
+                        .as("the commands that had an effect")
+                        .contains(
+                                "deploy",
+                                "remove",
+                                "scale",
+                                "drain",
+                                "move",
+                                "backup",
+                                "retention",
+                                "restore",
+                                "failover",
+                                "start-empty",
+                                "use-node",
+                                "volume rm",
+                                "swarm restore",
+                                "force-new-cluster"));
     }
 }

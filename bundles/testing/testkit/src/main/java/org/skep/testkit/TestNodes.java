@@ -71,12 +71,11 @@ final class TestNodes {
             boolean changed = false;
             for (Task task : List.copyOf(tx.tasks().ofService(serviceId))) {
                 int state = task.getStatus().getStateValue();
-                TaskState target =
-                        switch (task.getDesiredState()) {
-                            case READY -> TaskState.READY;
-                            case RUNNING, COMPLETE -> TaskState.RUNNING;
-                            default -> TaskState.SHUTDOWN;
-                        };
+                TaskState target = switch (task.getDesiredState()) {
+                    case READY -> TaskState.READY;
+                    case RUNNING, COMPLETE -> TaskState.RUNNING;
+                    default -> TaskState.SHUTDOWN;
+                };
                 if (state >= TaskState.ASSIGNED_VALUE
                         && state <= TaskState.RUNNING_VALUE
                         && state < target.getNumber()

@@ -277,8 +277,9 @@ public final class TestSwarm implements AutoCloseable {
     }
 
     public void setNodeDown(String nodeId, boolean down) {
-        nodes.change(nodeId, node -> node.getStatusBuilder()
-                .setState(down ? NodeStatus.State.DOWN : NodeStatus.State.READY));
+        nodes.change(
+                nodeId,
+                node -> node.getStatusBuilder().setState(down ? NodeStatus.State.DOWN : NodeStatus.State.READY));
         settle();
     }
 

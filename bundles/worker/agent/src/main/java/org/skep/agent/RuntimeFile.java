@@ -39,12 +39,11 @@ final class RuntimeFile {
     String choose(RuntimeChoice configured) {
         Optional<String> stored = read();
         Optional<String> previous = stored.or(this::inferFromTasks);
-        String choice =
-                switch (configured) {
-                    case DOCKER -> DOCKER;
-                    case PROCESS -> PROCESS;
-                    case AUTO -> previous.orElse(DOCKER);
-                };
+        String choice = switch (configured) {
+            case DOCKER -> DOCKER;
+            case PROCESS -> PROCESS;
+            case AUTO -> previous.orElse(DOCKER);
+        };
         if (previous.filter(other -> !other.equals(choice)).isPresent()) {
             LOG.warn(
                     "the runtime of this node changed from {} to {}; its tasks will be replaced",

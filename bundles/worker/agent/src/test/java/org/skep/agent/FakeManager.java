@@ -179,13 +179,13 @@ final class FakeManager implements Dispatcher {
         }
 
         ExecOutput last() {
-            return heard.get(heard.size() - 1).getExec();
+            return heard.getLast().getExec();
         }
     }
 
     Optional<TaskStatus> status(String taskId) {
         List<TaskStatus> all = statuses.getOrDefault(taskId, List.of());
-        return all.isEmpty() ? Optional.empty() : Optional.of(all.get(all.size() - 1));
+        return all.isEmpty() ? Optional.empty() : Optional.of(all.getLast());
     }
 
     TaskState state(String taskId) {

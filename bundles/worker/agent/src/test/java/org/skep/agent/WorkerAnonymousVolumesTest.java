@@ -129,9 +129,11 @@ class WorkerAnonymousVolumesTest extends WorkerTestBase {
 
         manager.assign(replica("t2", "t1").build());
 
-        eventually("the task waits", () -> manager.status("t2")
-                .filter(status -> status.getErr().startsWith("waiting for task t1 to stop"))
-                .isPresent());
+        eventually(
+                "the task waits",
+                () -> manager.status("t2")
+                        .filter(status -> status.getErr().startsWith("waiting for task t1 to stop"))
+                        .isPresent());
         assertThat(host.starts("t2")).isZero();
         mayStop.countDown();
         eventually("the start is retried", () -> {
@@ -166,9 +168,12 @@ class WorkerAnonymousVolumesTest extends WorkerTestBase {
 
         start();
 
-        eventually("the volume is reported", () -> manager.status("t1")
-                .filter(status -> status.getMessage().contains("previous") && status.getAnonymousVolumesCount() == 1)
-                .isPresent());
+        eventually(
+                "the volume is reported",
+                () -> manager.status("t1")
+                        .filter(status ->
+                                status.getMessage().contains("previous") && status.getAnonymousVolumesCount() == 1)
+                        .isPresent());
         assertThat(host.starts("t1")).isOne();
         stop(replica("t1", ""));
         assertThat(run(replica("t2", "t1"))).isEqualTo(volume);

@@ -50,8 +50,11 @@ class WorkerDriversTest extends WorkerTestBase {
         assertThat(manager.status("t2").orElseThrow().getErr()).contains("--cap-add");
 
         manager.remove("t2");
-        eventually("the state of t2 is deleted", () -> new TaskStateStore(stateDir, MEMBERSHIP)
-                .load().stream().noneMatch(task -> task.getTask().getId().equals("t2")));
+        eventually(
+                "the state of t2 is deleted",
+                () -> new TaskStateStore(stateDir, MEMBERSHIP)
+                        .load().stream()
+                                .noneMatch(task -> task.getTask().getId().equals("t2")));
     }
 
     @Test
@@ -94,9 +97,11 @@ class WorkerDriversTest extends WorkerTestBase {
         eventually("connected", manager::connected);
         host.down(SkepException.external(RuntimeDriver.UNAVAILABLE, "the engine does not answer", "", null));
         manager.assign(task("t1"));
-        eventually("the reason is reported", () -> manager.status("t1")
-                .filter(status -> status.getMessage().equals("the engine does not answer"))
-                .isPresent());
+        eventually(
+                "the reason is reported",
+                () -> manager.status("t1")
+                        .filter(status -> status.getMessage().equals("the engine does not answer"))
+                        .isPresent());
         assertThat(manager.state("t1")).isEqualTo(TaskState.PREPARING);
         host.up();
         eventually("the action is retried", () -> {
@@ -180,9 +185,11 @@ class WorkerDriversTest extends WorkerTestBase {
     @Test
     void waitsForAMissingDriver() {
         manager.assign(task("t1", container -> container.addMounts(volume("data", "/data"))));
-        eventually("the reason is reported", () -> manager.status("t1")
-                .filter(status -> status.getMessage().equals("no volume driver nfs"))
-                .isPresent());
+        eventually(
+                "the reason is reported",
+                () -> manager.status("t1")
+                        .filter(status -> status.getMessage().equals("no volume driver nfs"))
+                        .isPresent());
         assertThat(manager.state("t1")).isEqualTo(TaskState.PREPARING);
         drivers.addVolumeDriver(nfs, Map.of("skep.driver", "nfs"));
         await("t1", TaskState.RUNNING);
@@ -253,9 +260,11 @@ class WorkerDriversTest extends WorkerTestBase {
         NodeRuntime runtime = drivers.runtime().orElseThrow();
         drivers.unsetRuntime(runtime);
         manager.assign(task("t2"));
-        eventually("the reason is reported", () -> manager.status("t2")
-                .filter(status -> status.getMessage().equals("runtime driver fake is not available"))
-                .isPresent());
+        eventually(
+                "the reason is reported",
+                () -> manager.status("t2")
+                        .filter(status -> status.getMessage().equals("runtime driver fake is not available"))
+                        .isPresent());
         assertThat(host.running("t1")).isTrue();
         assertThat(manager.state("t1")).isEqualTo(TaskState.RUNNING);
 
@@ -310,9 +319,11 @@ class WorkerDriversTest extends WorkerTestBase {
         manager.assign(task("t1", container -> container.setImage("slow")));
         assertThat(starting.await(60, TimeUnit.SECONDS)).isTrue();
         drivers.unsetRuntime(drivers.runtime().orElseThrow());
-        eventually("the reason is reported", () -> manager.status("t1")
-                .filter(status -> status.getMessage().equals("runtime driver fake is not available"))
-                .isPresent());
+        eventually(
+                "the reason is reported",
+                () -> manager.status("t1")
+                        .filter(status -> status.getMessage().equals("runtime driver fake is not available"))
+                        .isPresent());
         host.image("slow", Workload.running());
         drivers.setRuntime(new FakeNodeRuntime(new FakeRuntimeDriver(host)));
         await("t1", TaskState.RUNNING);

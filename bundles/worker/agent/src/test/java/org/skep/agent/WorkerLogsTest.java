@@ -171,9 +171,11 @@ class WorkerLogsTest extends WorkerTestBase {
         eventually("the line arrives", () -> manager.lines().contains("two"));
         drivers.unsetRuntime(drivers.runtime().orElseThrow());
         manager.assign(task("t2"));
-        eventually("the missing driver is reported", () -> manager.status("t2")
-                .filter(status -> status.getMessage().equals("runtime driver fake is not available"))
-                .isPresent());
+        eventually(
+                "the missing driver is reported",
+                () -> manager.status("t2")
+                        .filter(status -> status.getMessage().equals("runtime driver fake is not available"))
+                        .isPresent());
         host.print("t1", LogSink.Stream.STDOUT, "three");
         host.print("t1", LogSink.Stream.STDOUT, "four");
         drivers.setRuntime(new FakeNodeRuntime(new FakeRuntimeDriver(host)));

@@ -337,9 +337,11 @@ class WorkerNetworksTest extends WorkerTestBase {
     }
 
     private void awaitMessage(String taskId, String message) {
-        eventually(taskId + " says: " + message, () -> manager.status(taskId)
-                .filter(status -> status.getMessage().equals(message))
-                .isPresent());
+        eventually(
+                taskId + " says: " + message,
+                () -> manager.status(taskId)
+                        .filter(status -> status.getMessage().equals(message))
+                        .isPresent());
     }
 
     private static Task on(String id, Network network) {

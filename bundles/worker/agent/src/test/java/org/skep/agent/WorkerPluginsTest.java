@@ -94,7 +94,7 @@ class WorkerPluginsTest extends WorkerTestBase {
     }
 
     private List<HostPlugin> reportedPlugins() {
-        return manager.descriptions.get(manager.descriptions.size() - 1).getPluginsList();
+        return manager.descriptions.getLast().getPluginsList();
     }
 
     private static HostPlugin status(SwarmPlugin plugin, String problem) {

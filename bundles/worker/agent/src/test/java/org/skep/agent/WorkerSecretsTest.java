@@ -148,9 +148,11 @@ class WorkerSecretsTest extends WorkerTestBase {
                 .addNetworks(network("front"))
                 .build();
         manager.assign(waiting);
-        eventually("the task waits for its secrets", () -> manager.status("t1")
-                .filter(status -> status.getMessage().equals("no network driver bridge"))
-                .isPresent());
+        eventually(
+                "the task waits for its secrets",
+                () -> manager.status("t1")
+                        .filter(status -> status.getMessage().equals("no network driver bridge"))
+                        .isPresent());
         manager.refuse(true);
         restart();
         drivers.addNetworkDriver(bridge, Map.of("skep.driver", "bridge"));

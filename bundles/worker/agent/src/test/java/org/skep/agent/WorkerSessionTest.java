@@ -82,8 +82,9 @@ class WorkerSessionTest extends WorkerTestBase {
                 Duration.ofMillis(6300),
                 Duration.ofSeconds(8),
                 Duration.ofSeconds(8))) {
-            eventually("waits " + delay + " among " + loop.waits(), () -> loop.waits()
-                    .contains(delay));
+            eventually(
+                    "waits " + delay + " among " + loop.waits(),
+                    () -> loop.waits().contains(delay));
             loop.advance(delay);
         }
     }
@@ -154,7 +155,7 @@ class WorkerSessionTest extends WorkerTestBase {
     }
 
     private NodeDescription last() {
-        return manager.descriptions.get(manager.descriptions.size() - 1);
+        return manager.descriptions.getLast();
     }
 
     private static List<String> plugins(NodeDescription description) {

@@ -31,9 +31,11 @@ class WorkerTemplatesAndAuthTest extends WorkerTestBase {
 
     @Test
     void expandsTemplates() {
-        manager.assign(task("t1", container -> container
-                .setHostname("{{.Service.Name}}-{{.Task.Slot}}")
-                .addEnv("WHERE={{.Node.Hostname}} {{.Node.Platform.Architecture}}")));
+        manager.assign(task(
+                "t1",
+                container -> container
+                        .setHostname("{{.Service.Name}}-{{.Task.Slot}}")
+                        .addEnv("WHERE={{.Node.Hostname}} {{.Node.Platform.Architecture}}")));
         await("t1", TaskState.RUNNING);
         assertThat(host.description("t1").container().hostname()).isEqualTo("web-1");
         assertThat(host.description("t1").container().env()).containsExactly("WHERE=host1 x86_64");

@@ -73,8 +73,9 @@ class WorkerUpgradeTest extends WorkerTestBase {
                 "the node reports that it is starting", () -> reportedVersion().getStarting());
         loop.execute(() -> version.setVersions(Optional.of(versions)));
         loop.execute(worker::updateDescription);
-        eventually("the node no longer reports that it is starting", () -> !reportedVersion()
-                .getStarting());
+        eventually(
+                "the node no longer reports that it is starting",
+                () -> !reportedVersion().getStarting());
     }
 
     private Release release(String version) {
@@ -92,7 +93,7 @@ class WorkerUpgradeTest extends WorkerTestBase {
     }
 
     private HostVersion reportedVersion() {
-        return manager.descriptions.get(manager.descriptions.size() - 1).getNextVersion();
+        return manager.descriptions.getLast().getNextVersion();
     }
 
     @Test
@@ -115,9 +116,11 @@ class WorkerUpgradeTest extends WorkerTestBase {
                 "the node reports its status",
                 () -> reportedVersion().getProblem().equals("the archive for version 0.3.0 contains version 0.2.0"));
         requestVersion(Release.newBuilder().setVersion("0.0.9").build(), true);
-        eventually("the node reports its status", () -> reportedVersion()
-                .getProblem()
-                .endsWith("(upload the archive with: swarm upgrade skep-0.0.9.tar.gz)"));
+        eventually(
+                "the node reports its status",
+                () -> reportedVersion()
+                        .getProblem()
+                        .endsWith("(upload the archive with: swarm upgrade skep-0.0.9.tar.gz)"));
         assertThat(versions.goneOn).isEmpty();
     }
 

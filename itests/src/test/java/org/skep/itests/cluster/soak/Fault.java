@@ -8,16 +8,18 @@ import org.skep.itests.hosts.VirtualHost;
 
 /** The faults that can be injected into a host or its links, and how each is repaired. */
 enum Fault {
-    DAEMON_KILLED((host, others) -> host.skepd().kill(), (host, others) -> host.skepd()
-            .launch()),
+    DAEMON_KILLED(
+            (host, others) -> host.skepd().kill(),
+            (host, others) -> host.skepd().launch()),
     POWER_LOST(
             (host, others) -> host.powerOff(),
             (host, others) -> host.powerOn().skepd().launch()),
     FROZEN((host, others) -> host.freeze(), (host, others) -> host.thaw()),
     DISK_SLOW((host, others) -> host.throttleDisk(), (host, others) -> host.unthrottleDisk()),
     DISK_FULL((host, others) -> host.fillDisk(), (host, others) -> host.freeDisk()),
-    CLOCK_AHEAD((host, others) -> host.skepd().setClockOffset(Duration.ofHours(1)), (host, others) -> host.skepd()
-            .setClockOffset(Duration.ZERO)),
+    CLOCK_AHEAD(
+            (host, others) -> host.skepd().setClockOffset(Duration.ofHours(1)),
+            (host, others) -> host.skepd().setClockOffset(Duration.ZERO)),
     CUT_OFF(
             (host, others) -> {
                 drop(List.of(host), others);

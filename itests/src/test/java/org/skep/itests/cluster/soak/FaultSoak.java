@@ -129,13 +129,15 @@ public final class FaultSoak {
 
     /** Waits until the reported task states are accurate. A restarted host may not have reported its dead tasks yet. */
     private Set<String> awaitSteady() {
-        return SwarmFixture.awaitValue("all tasks run", () -> Optional.of(swarm.runningTasks("steady"))
-                        .filter(tasks -> tasks.size() == REPLICAS)
-                        .filter(tasks -> hosts.all().stream()
-                                .allMatch(host -> SwarmFixture.countProcesses(host, COMMAND)
-                                        == tasks.stream()
-                                                .filter(task -> task.endsWith("@" + host.name()))
-                                                .count())))
+        return SwarmFixture.awaitValue(
+                        "all tasks run",
+                        () -> Optional.of(swarm.runningTasks("steady"))
+                                .filter(tasks -> tasks.size() == REPLICAS)
+                                .filter(tasks -> hosts.all().stream()
+                                        .allMatch(host -> SwarmFixture.countProcesses(host, COMMAND)
+                                                == tasks.stream()
+                                                        .filter(task -> task.endsWith("@" + host.name()))
+                                                        .count())))
                 .orElseThrow();
     }
 

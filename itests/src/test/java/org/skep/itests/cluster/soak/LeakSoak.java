@@ -163,7 +163,7 @@ public final class LeakSoak {
         List<Sample> ofHost =
                 samples.stream().filter(sample -> sample.host() == host).toList();
         print(measure.label() + ", " + host + ", first", ofHost.get(0).values().get(measure), measure.unit());
-        print("  last", ofHost.get(ofHost.size() - 1).values().get(measure), measure.unit());
+        print("  last", ofHost.getLast().values().get(measure), measure.unit());
         for (Phase phase : Phase.values()) {
             List<Long> series = ofHost.stream()
                     .filter(sample -> sample.phase() == phase)

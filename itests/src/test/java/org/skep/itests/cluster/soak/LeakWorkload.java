@@ -147,16 +147,19 @@ final class LeakWorkload {
         run(host, "stack deploy --resolve-image never preview -", PREVIEW.formatted(10_000 + version, version));
         run(host, "service logs preview_web", "");
         run(host, "stack rm preview", "");
-        eventually("the preview is removed", () -> swarm.managers().stream().allMatch(manager -> manager.engine()
-                .docker("ps", "-aq", "--filter", "name=preview_web")
-                .expectSuccess()
-                .isEmpty()));
+        eventually(
+                "the preview is removed",
+                () -> swarm.managers().stream()
+                        .allMatch(manager -> manager.engine()
+                                .docker("ps", "-aq", "--filter", "name=preview_web")
+                                .expectSuccess()
+                                .isEmpty()));
     }
 
     /** Opens a new connection with a terminal. The other commands share one connection. */
     private static void logIn(VirtualHost host) {
         List<String> ssh = new ArrayList<>(host.skepd().shell().sshCommand(""));
-        ssh.remove(ssh.size() - 1);
+        ssh.removeLast();
         ssh.addAll(1, List.of("-tt", "-o", "ControlPath=none"));
         assertThat(host.run("service ls\nexit\n".getBytes(StandardCharsets.UTF_8), TIMEOUT, ssh)
                         .expectSuccess())
@@ -169,9 +172,11 @@ final class LeakWorkload {
         VirtualHost follower = swarm.followers().get(0);
         leader.skepd().freeze();
         try {
-            eventually("another manager is the leader", () -> SwarmFixture.leader(follower)
-                    .filter(name -> !name.equals(leader.name()))
-                    .isPresent());
+            eventually(
+                    "another manager is the leader",
+                    () -> SwarmFixture.leader(follower)
+                            .filter(name -> !name.equals(leader.name()))
+                            .isPresent());
         } finally {
             leader.skepd().thaw();
         }

@@ -44,9 +44,11 @@ public final class HeadlessBrowser implements AutoCloseable {
                         + " --disable-features=AsyncDns --ignore-certificate-errors --remote-debugging-pipe"
                         + " --user-data-dir=\"$0\" 3<&0 4>&1 </dev/null >\"$0/output.txt\" 2>&1";
         process = new ProcessBuilder(host.command(List.of("sh", "-c", script, profile.toString()))).start();
-        Threads.start("browser-messages", () -> new Scanner(process.getInputStream(), StandardCharsets.UTF_8)
-                .useDelimiter("\0")
-                .forEachRemaining(this::onMessage));
+        Threads.start(
+                "browser-messages",
+                () -> new Scanner(process.getInputStream(), StandardCharsets.UTF_8)
+                        .useDelimiter("\0")
+                        .forEachRemaining(this::onMessage));
     }
 
     /** Opens a window, which stays visible beside the other windows. */

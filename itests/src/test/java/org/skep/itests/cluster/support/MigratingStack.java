@@ -146,10 +146,12 @@ public final class MigratingStack implements AutoCloseable {
             sql("create table if not exists entries (id int)");
             return true;
         });
-        eventually("all tasks run", () -> docker(manager, "service", "ls", "--format", "{{.Name}} {{.Replicas}}")
-                .lines()
-                .collect(Collectors.toSet())
-                .equals(Set.of("shop_db 1/1", "shop_front 2/2", "shop_web 3/3")));
+        eventually(
+                "all tasks run",
+                () -> docker(manager, "service", "ls", "--format", "{{.Name}} {{.Replicas}}")
+                        .lines()
+                        .collect(Collectors.toSet())
+                        .equals(Set.of("shop_db 1/1", "shop_front 2/2", "shop_web 3/3")));
     }
 
     /** Makes the database's constraint also allow the hosts that do not have the data. */
@@ -217,9 +219,10 @@ public final class MigratingStack implements AutoCloseable {
         String database = containers.get(0);
         assertThat(docker(dataHost, "exec", database, "/bin/base64", "/run/secrets/db_pw"))
                 .isEqualTo(Base64.getEncoder().encodeToString(PASSWORD.getBytes(StandardCharsets.UTF_8)));
-        eventually("the overlay network works", () -> docker(
-                        dataHost, "exec", database, "/bin/timeout", "3", "/bin/wget", "-qO-", "http://www/")
-                .startsWith("web v1"));
+        eventually(
+                "the overlay network works",
+                () -> docker(dataHost, "exec", database, "/bin/timeout", "3", "/bin/wget", "-qO-", "http://www/")
+                        .startsWith("web v1"));
     }
 
     private List<String> acknowledgedRows() {

@@ -40,10 +40,15 @@ public final class RebootingHosts {
 
     /** Waits until a daemon runs its reboot command, and returns that host. */
     public VirtualHost awaitRequest() {
-        return SwarmFixture.awaitValue("a host is asked to reboot", Duration.ofMinutes(3), () -> hosts.all().stream()
-                        .filter(host ->
-                                host.home().resolve(REQUEST_FILE).toFile().delete())
-                        .findFirst())
+        return SwarmFixture.awaitValue(
+                        "a host is asked to reboot",
+                        Duration.ofMinutes(3),
+                        () -> hosts.all().stream()
+                                .filter(host -> host.home()
+                                        .resolve(REQUEST_FILE)
+                                        .toFile()
+                                        .delete())
+                                .findFirst())
                 .orElseThrow();
     }
 

@@ -70,8 +70,10 @@ public final class ReleaseUpgrade {
             awaitComplete(oldVersion);
             return;
         }
-        SwarmFixture.eventually("the swarm has the new feature level", () -> swarm.managers().stream()
-                .anyMatch(manager -> manager.skepd().log().contains("The swarm now uses feature level")));
+        SwarmFixture.eventually(
+                "the swarm has the new feature level",
+                () -> swarm.managers().stream()
+                        .anyMatch(manager -> manager.skepd().log().contains("The swarm now uses feature level")));
         assertThat(swarm.anyManager().skep("swarm upgrade --rollback").expect(1).err())
                 .contains("cannot downgrade to " + oldVersion);
     }

@@ -27,16 +27,19 @@ public record SplitSwarm(VirtualHost forced) {
     }
 
     public void awaitWorker(VirtualHost host) {
-        eventually(host + " is a worker of the forced swarm", () -> table(
-                        forced, "node ls", "Hostname", "Status", "ManagerStatus")
-                .contains(List.of(host.name(), "Ready", "")));
+        eventually(
+                host + " is a worker of the forced swarm",
+                () -> table(forced, "node ls", "Hostname", "Status", "ManagerStatus")
+                        .contains(List.of(host.name(), "Ready", "")));
     }
 
     /** Returns the summary of the alert about the host's kept state. */
     public String awaitAlert(VirtualHost host) {
-        return SwarmFixture.awaitValue("an alert about " + host, () -> alerts().stream()
-                        .filter(line -> line.contains(host.name() + " "))
-                        .findFirst())
+        return SwarmFixture.awaitValue(
+                        "an alert about " + host,
+                        () -> alerts().stream()
+                                .filter(line -> line.contains(host.name() + " "))
+                                .findFirst())
                 .orElseThrow();
     }
 

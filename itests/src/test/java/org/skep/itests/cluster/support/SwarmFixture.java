@@ -44,8 +44,9 @@ public final class SwarmFixture {
     public static SwarmFixture of(List<VirtualHost> managers, List<VirtualHost> workers) {
         List<VirtualHost> all = new ArrayList<>(managers);
         all.addAll(workers);
-        all.stream().filter(host -> !host.skepd().isRunning()).forEach(host -> host.skepd()
-                .launch());
+        all.stream()
+                .filter(host -> !host.skepd().isRunning())
+                .forEach(host -> host.skepd().launch());
         managers.get(0).skepd().awaitReady();
         managers.get(0).skep("swarm init").expectSuccess();
         all.forEach(host -> host.skepd().awaitReady());
@@ -83,10 +84,14 @@ public final class SwarmFixture {
         if (!services.isEmpty()) {
             skep("service rm " + String.join(" ", services));
         }
-        eventually("no container is left", () -> all().stream()
-                .filter(VirtualHost::isOn)
-                .allMatch(host ->
-                        host.engine().docker("ps", "-aq").expectSuccess().isEmpty()));
+        eventually(
+                "no container is left",
+                () -> all().stream()
+                        .filter(VirtualHost::isOn)
+                        .allMatch(host -> host.engine()
+                                .docker("ps", "-aq")
+                                .expectSuccess()
+                                .isEmpty()));
         eventually("no network is left", () -> {
             skep("network prune --force");
             return skep("network ls --filter driver=overlay --format {{.Name}}")
@@ -204,13 +209,15 @@ public final class SwarmFixture {
 
     /** Waits until one of the given managers reports a leader, and returns the leader. */
     public VirtualHost leader(Collection<VirtualHost> via) {
-        String name = awaitValue("a leader", () -> via.stream()
-                        .filter(host -> host.isOn() && host.skepd().isRunning())
-                        .flatMap(host -> leader(host).stream())
-                        .findFirst()
-                        .or(() -> {
-                            throw new AssertionError(lastResults(via));
-                        }))
+        String name = awaitValue(
+                        "a leader",
+                        () -> via.stream()
+                                .filter(host -> host.isOn() && host.skepd().isRunning())
+                                .flatMap(host -> leader(host).stream())
+                                .findFirst()
+                                .or(() -> {
+                                    throw new AssertionError(lastResults(via));
+                                }))
                 .orElseThrow();
         return managers.stream()
                 .filter(host -> host.name().equals(name))
@@ -272,10 +279,13 @@ public final class SwarmFixture {
     public Set<String> awaitRunning(String service, int replicas, VirtualHost... excluded) {
         Set<String> excludedSuffixes =
                 List.of(excluded).stream().map(h -> "@" + h.name()).collect(Collectors.toSet());
-        return awaitValue(replicas + " tasks of " + service + " run", () -> Optional.of(runningTasks(service))
-                        .filter(tasks -> tasks.size() == replicas)
-                        .filter(tasks -> tasks.stream()
-                                .noneMatch(task -> excludedSuffixes.stream().anyMatch(task::endsWith))))
+        return awaitValue(
+                        replicas + " tasks of " + service + " run",
+                        () -> Optional.of(runningTasks(service))
+                                .filter(tasks -> tasks.size() == replicas)
+                                .filter(tasks -> tasks.stream()
+                                        .noneMatch(task ->
+                                                excludedSuffixes.stream().anyMatch(task::endsWith))))
                 .orElseThrow();
     }
 

@@ -11,8 +11,10 @@ public record TaskContainer(VirtualHost host, String name) {
 
     /** @param task the task's name, such as {@code web.1} */
     public static TaskContainer of(SwarmFixture swarm, String task) {
-        return find(swarm, task.substring(0, task.lastIndexOf('.')), row -> row.get(0)
-                .equals(task));
+        return find(
+                swarm,
+                task.substring(0, task.lastIndexOf('.')),
+                row -> row.get(0).equals(task));
     }
 
     /** Finds a task of the service on the given host. */
@@ -21,18 +23,20 @@ public record TaskContainer(VirtualHost host, String name) {
     }
 
     private static TaskContainer find(SwarmFixture swarm, String service, Predicate<List<String>> filter) {
-        return SwarmFixture.awaitValue("a task of " + service + " runs", () -> SwarmFixture.table(
-                                swarm.anyManager(),
-                                "service ps --no-trunc --filter desired-state=running " + service,
-                                "Name",
-                                "ID",
-                                "Node",
-                                "CurrentState")
-                        .stream()
-                        .filter(row -> row.get(3).startsWith("Running"))
-                        .filter(filter)
-                        .map(row -> new TaskContainer(swarm.host(row.get(2)), row.get(0) + "." + row.get(1)))
-                        .findFirst())
+        return SwarmFixture.awaitValue(
+                        "a task of " + service + " runs",
+                        () -> SwarmFixture.table(
+                                        swarm.anyManager(),
+                                        "service ps --no-trunc --filter desired-state=running " + service,
+                                        "Name",
+                                        "ID",
+                                        "Node",
+                                        "CurrentState")
+                                .stream()
+                                .filter(row -> row.get(3).startsWith("Running"))
+                                .filter(filter)
+                                .map(row -> new TaskContainer(swarm.host(row.get(2)), row.get(0) + "." + row.get(1)))
+                                .findFirst())
                 .orElseThrow();
     }
 

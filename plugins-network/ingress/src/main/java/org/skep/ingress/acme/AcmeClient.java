@@ -63,6 +63,10 @@ final class AcmeClient {
         session = new Session(URI.create(server.directory()), transport);
     }
 
+    void close() {
+        transport.close();
+    }
+
     AcmeServer server() {
         return server;
     }

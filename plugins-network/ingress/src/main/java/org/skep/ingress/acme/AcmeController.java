@@ -110,6 +110,7 @@ public final class AcmeController implements Controller {
     public void start() {
         nextPolls.clear();
         probeDeadlines.clear();
+        client.ifPresent(AcmeClient::close);
         client = Optional.empty();
     }
 
@@ -325,7 +326,9 @@ public final class AcmeController implements Controller {
     private AcmeClient client(SwarmView view, AcmeAccount account) throws IOException {
         AcmeServer server = AcmeServer.of(view);
         if (client.isEmpty() || !client.get().server().equals(server)) {
-            client = Optional.of(new AcmeClient(server, account));
+            AcmeClient created = new AcmeClient(server, account);
+            client.ifPresent(AcmeClient::close);
+            client = Optional.of(created);
         }
         return client.get();
     }

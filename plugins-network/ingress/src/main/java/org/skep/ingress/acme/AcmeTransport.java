@@ -38,9 +38,6 @@ import org.skep.ingress.text.Texts;
 /**
  * Sends the HTTP requests of acme4j. Adds private root certificates and a timeout for the whole response, and records
  * the status and {@code Retry-After}, which most exceptions of acme4j omit. Not thread-safe.
- *
- * <p>acme4j requires {@link HttpClient}, which Java 17 cannot close. The client's daemon threads end after this object
- * has been garbage collected.
  */
 final class AcmeTransport extends GenericAcmeProvider {
 
@@ -77,6 +74,11 @@ final class AcmeTransport extends GenericAcmeProvider {
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot use the secret of the setting acme-ca-secret: " + e.getMessage(), e);
         }
+    }
+
+    /** Ends the client's connections and threads. */
+    void close() {
+        client.shutdownNow();
     }
 
     /** Returns the status of the last request's response, or 0 if there was no response. */

@@ -57,12 +57,11 @@ public record CertificateInfo(
     }
 
     public static CertificateInfo of(Site site, SwarmView view) {
-        String issuer =
-                switch (site.tls().mode()) {
-                    case ACME -> view.setting(IngressSettings.ACME_DIRECTORY);
-                    case SECRET -> HostCertificate.SECRET;
-                    case INTERNAL, OFF -> HostCertificate.INTERNAL;
-                };
+        String issuer = switch (site.tls().mode()) {
+            case ACME -> view.setting(IngressSettings.ACME_DIRECTORY);
+            case SECRET -> HostCertificate.SECRET;
+            case INTERNAL, OFF -> HostCertificate.INTERNAL;
+        };
         String source = issuer;
         if (site.tls().mode() == Tls.Mode.SECRET) {
             Optional<String> digest = view.secret(site.tls().secret()).map(secret -> Texts.digest(secret.reveal()));

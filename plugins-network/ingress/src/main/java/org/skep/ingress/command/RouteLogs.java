@@ -137,8 +137,10 @@ public final class RouteLogs implements ShellCommand, Validatable {
             // The logs may still have the requests of a removed route.
             session.err().println("Warning: there is no route " + Texts.line(target));
         }
-        view.nodes().stream().filter(NodeInfo::down).forEach(node -> session.err()
-                .println("Warning: requests are missing: node " + node.hostname() + " is down"));
+        view.nodes().stream()
+                .filter(NodeInfo::down)
+                .forEach(node ->
+                        session.err().println("Warning: requests are missing: node " + node.hostname() + " is down"));
         Map<String, String> names = new HashMap<>();
         BiFunction<String, Request, RequestLine> lineOf =
                 (node, request) -> new RequestLine(request, name(node, names), name(request.task(), names));

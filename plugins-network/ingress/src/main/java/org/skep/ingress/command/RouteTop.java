@@ -119,10 +119,13 @@ public final class RouteTop implements ShellCommand {
                         "P95",
                         "P95",
                         row -> trend.apply(row.series().latency(), row.current().p95Seconds())),
-                Column.of("FAILING SINCE", "FailingSince", row -> row.current()
-                        .failingSince()
-                        .map(time -> Durations.ago(time, now))
-                        .orElse("")),
+                Column.of(
+                        "FAILING SINCE",
+                        "FailingSince",
+                        row -> row.current()
+                                .failingSince()
+                                .map(time -> Durations.ago(time, now))
+                                .orElse("")),
                 Column.of("LAST DEPLOY", "LastDeploy", row -> lastDeploy(row.binding(), view, now)));
         return Outcome.table(columns, rows, options);
     }

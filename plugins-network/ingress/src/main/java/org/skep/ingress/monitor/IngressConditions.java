@@ -47,9 +47,10 @@ public final class IngressConditions implements ConditionSource {
     @Override
     public List<Condition> conditions() {
         SwarmView view = swarm.localView();
-        List<Condition> conditions = new ArrayList<>(
-                certificates.conditions(view, swarm.now(), (host, found) -> CertificateInfo.find(view, host)
-                        .flatMap(info -> check(info, view, found))));
+        List<Condition> conditions = new ArrayList<>(certificates.conditions(
+                view,
+                swarm.now(),
+                (host, found) -> CertificateInfo.find(view, host).flatMap(info -> check(info, view, found))));
         for (NodeProblem problem : NodeProblem.all(view)) {
             String summary = "Node " + problem.hostname() + " does not serve all routes: " + problem.reason();
             conditions.add(new Condition(

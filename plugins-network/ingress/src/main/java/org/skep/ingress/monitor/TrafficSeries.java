@@ -58,8 +58,9 @@ public final class TrafficSeries implements SeriesSource {
             SwarmTraffic.Sum sum = traffic.of(addresses);
             // A route that has never had a request takes no room in the history.
             if (sum.rate() > 0
-                    || history.stream().anyMatch(recorded -> recorded.keys(series.kind(), series.subject())
-                            .contains(series.requests()))) {
+                    || history.stream()
+                            .anyMatch(recorded -> recorded.keys(series.kind(), series.subject())
+                                    .contains(series.requests()))) {
                 samples.put(series.requests(), sum.rate());
                 samples.put(series.errors(), sum.counts().errorPercent());
                 samples.put(series.latency(), sum.counts().p95Seconds());

@@ -227,10 +227,12 @@ public final class ProxyManager implements HostNetworking, Departure, DisableLis
     @Override
     public Optional<String> url() {
         Map<String, Site> current = sites;
-        return selectedSettings().filter(selected -> current != null).flatMap(selected -> current.values().stream()
-                .filter(site -> site.bindings().get(0).dashboard())
-                .findFirst()
-                .map(site -> "https://" + site.host() + HaproxyConfig.httpsPortSuffix(selected.httpsPort())));
+        return selectedSettings()
+                .filter(selected -> current != null)
+                .flatMap(selected -> current.values().stream()
+                        .filter(site -> site.bindings().get(0).dashboard())
+                        .findFirst()
+                        .map(site -> "https://" + site.host() + HaproxyConfig.httpsPortSuffix(selected.httpsPort())));
     }
 
     @Override

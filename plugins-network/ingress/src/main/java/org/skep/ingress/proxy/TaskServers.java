@@ -81,8 +81,9 @@ final class TaskServers {
         for (String id : taskIds) {
             NetworkMap.Task task = map.tasks().get(id);
             if (task != null && task.serving()) {
-                task.routePorts().forEach(port -> server(task, port, /* h2c= */ false)
-                        .ifPresent(server -> ports.put(server, port)));
+                task.routePorts()
+                        .forEach(port ->
+                                server(task, port, /* h2c= */ false).ifPresent(server -> ports.put(server, port)));
             }
         }
         return ports;

@@ -147,7 +147,7 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
 
     private static ServingRoutes servingRoutes(ServiceInfo service, SwarmView view, List<Ignored> ignored) {
         List<ServiceDefinition> definitions = service.servingDefinitions();
-        List<Route> next = parse(definitions.get(definitions.size() - 1), ignored);
+        List<Route> next = parse(definitions.getLast(), ignored);
         List<Route> old = definitions.size() == 1 ? next : parse(definitions.get(0));
         if (!isReplacingTasks(service)) {
             return new ServingRoutes(old, next, isPromoted(service));

@@ -101,7 +101,7 @@ record ServingRoutes(List<Route> old, List<Route> next, boolean promoted) {
         return routes.stream()
                 .filter(other ->
                         other.host().equals(route.host()) && (route.path() + "/").startsWith(other.path() + "/"))
-                .max(Comparator.comparing(other -> other.path().length()));
+                .max(Comparator.comparingInt(other -> other.path().length()));
     }
 
     /** Whether an old route sends the same requests to the same paths of the tasks, and no protected port is added. */
@@ -133,8 +133,9 @@ record ServingRoutes(List<Route> old, List<Route> next, boolean promoted) {
 
     static Route protectedBy(Route route, List<Route> revision) {
         RouteOptions other = covering(route, revision)
-                .or(() -> revision.stream().findFirst().filter(any -> revision.stream()
-                        .allMatch(ServingRoutes::restrictsAccess)))
+                .or(() -> revision.stream()
+                        .findFirst()
+                        .filter(any -> revision.stream().allMatch(ServingRoutes::restrictsAccess)))
                 .map(Route::options)
                 .orElse(RouteOptions.NONE);
         RouteOptions own = route.options();

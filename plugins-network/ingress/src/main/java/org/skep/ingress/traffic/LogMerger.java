@@ -108,9 +108,10 @@ public final class LogMerger {
             });
             // The next page of a node without buffered requests may have earlier requests.
             while (!buffers.isEmpty() && buffers.keySet().containsAll(unfinished)) {
-                String id = Collections.min(buffers.keySet(), Comparator.comparingLong(node -> buffers.get(node)
-                        .getFirst()
-                        .time()));
+                String id = Collections.min(
+                        buffers.keySet(),
+                        Comparator.comparingLong(
+                                node -> buffers.get(node).getFirst().time()));
                 Request request = buffers.get(id).removeFirst();
                 if (selection.isEmpty() || selection.get().test(id, request)) {
                     consumer.accept(id, request);

@@ -107,8 +107,9 @@ final class TrafficCounters {
         totals.forEach((key, counter) ->
                 sums.computeIfAbsent(key, any -> new Counter()).add(counter.counts()));
         periods.forEach(period -> addTo(sums, period));
-        return sums.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, sum -> sum.getValue()
-                .counts()));
+        return sums.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, sum -> sum.getValue().counts()));
     }
 
     /** Returns the counts of each route in a window of up to a minute, which is extended to whole periods. */
@@ -116,13 +117,16 @@ final class TrafficCounters {
         long now = clock.getAsLong();
         long start = periodStart(now - Math.min(window.toMillis(), MAX_WINDOW_MILLIS));
         Map<String, Counter> sums = new HashMap<>();
-        periods.stream().filter(period -> period.start() >= start).forEach(period -> period.counters()
-                .forEach((key, counter) ->
-                        sums.computeIfAbsent(key.route(), any -> new Counter()).add(counter.counts())));
+        periods.stream()
+                .filter(period -> period.start() >= start)
+                .forEach(period -> period.counters()
+                        .forEach((key, counter) -> sums.computeIfAbsent(key.route(), any -> new Counter())
+                                .add(counter.counts())));
         return new TrafficQuery.Response(
                 Duration.ofMillis(Math.max(PERIOD_MILLIS, now - Math.max(start, startedAt))),
-                sums.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, sum -> sum.getValue()
-                        .counts())));
+                sums.entrySet().stream()
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey, sum -> sum.getValue().counts())));
     }
 
     /** Visits the periods of the last minute. */

@@ -170,10 +170,11 @@ class RequestLogTest extends HaproxyFixture {
         get("a b\u001b.test", "/");
         get("a.test", "/%0a%1b");
 
-        assertThat(awaitLog(3)).hasSize(3).allSatisfy(request -> assertThat(
-                        request.method() + request.host() + request.path())
-                .matches("[!-~]+")
-                .doesNotContain("forged"));
+        assertThat(awaitLog(3))
+                .hasSize(3)
+                .allSatisfy(request -> assertThat(request.method() + request.host() + request.path())
+                        .matches("[!-~]+")
+                        .doesNotContain("forged"));
     }
 
     @Test

@@ -69,8 +69,9 @@ class TrafficTest {
     /** Sends the requests to each node. */
     private void send(int count, int status, int millis) {
         String line = "::1 ::1 " + status + " " + millis + " " + millis + " -- task-1 - a.test a.test GET /";
-        nodes.values().forEach(node -> IntStream.range(0, count)
-                .forEach(i -> node.add(Request.observe(line, 0).orElseThrow())));
+        nodes.values()
+                .forEach(node -> IntStream.range(0, count)
+                        .forEach(i -> node.add(Request.observe(line, 0).orElseThrow())));
     }
 
     @ParameterizedTest

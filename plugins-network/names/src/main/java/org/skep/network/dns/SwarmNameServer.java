@@ -54,9 +54,11 @@ public final class SwarmNameServer implements NameServer {
         this.port = port;
         this.forwarder = new DnsForwarder(port, listenersByAddress::containsKey);
         this.networks = networks;
-        this.hostNameServers = new HostNameServers(resolvConf, () -> Optional.ofNullable(engine)
-                .map(settings -> settings.values("dns"))
-                .orElse(List.of()));
+        this.hostNameServers = new HostNameServers(
+                resolvConf,
+                () -> Optional.ofNullable(engine)
+                        .map(settings -> settings.values("dns"))
+                        .orElse(List.of()));
         this.waiter = new NetworkMapWaiter(networks);
     }
 

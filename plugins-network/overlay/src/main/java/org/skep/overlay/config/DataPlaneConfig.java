@@ -40,8 +40,9 @@ public record DataPlaneConfig(
             int nameServerPort,
             ContainerAddresses containers) {
         Map<String, String> dataAddresses = new HashMap<>();
-        map.hosts().forEach((id, host) -> Cidr.parseIpv4(host.dataAddress())
-                .ifPresent(address -> dataAddresses.put(id, address.hostAddress())));
+        map.hosts()
+                .forEach((id, host) -> Cidr.parseIpv4(host.dataAddress())
+                        .ifPresent(address -> dataAddresses.put(id, address.hostAddress())));
         return new DataPlaneConfig(
                 map.nodeId(),
                 map.hosts(),

@@ -51,7 +51,7 @@ public final class PortReservations implements AutoCloseable {
             }
         }
         Set<IngressPort> inUse =
-                new TreeSet<>(Comparator.comparing(IngressPort::number).thenComparing(IngressPort::protocol));
+                new TreeSet<>(Comparator.comparingInt(IngressPort::number).thenComparing(IngressPort::protocol));
         for (IngressPort port : requested) {
             if (!reserved.containsKey(port)) {
                 try {

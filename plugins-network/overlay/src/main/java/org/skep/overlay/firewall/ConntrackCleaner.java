@@ -85,9 +85,12 @@ public final class ConntrackCleaner {
     private Set<String> findStaleTargets(DataPlaneConfig config, Collection<ServiceRules> services)
             throws InterruptedException {
         Set<String> targets = findNatTargets("ipv4", config.overlays());
-        config.hosts().values().forEach(other -> other.addresses().values().forEach(address -> Cidr.parseIpv4(address)
-                .map(Cidr::hostAddress)
-                .ifPresent(targets::remove)));
+        config.hosts()
+                .values()
+                .forEach(other -> other.addresses()
+                        .values()
+                        .forEach(address ->
+                                Cidr.parseIpv4(address).map(Cidr::hostAddress).ifPresent(targets::remove)));
         for (OverlayNetwork overlay : config.overlays()) {
             services.forEach(service -> service.addresses(overlay).forEach(targets::remove));
         }

@@ -302,8 +302,9 @@ final class Ipv4Rules {
     }
 
     private void addRoutingMarks() {
-        config.containers().proxiedPorts(/* ipv6= */ false).forEach(port -> elementsOf("proxied")
-                .put(port, ""));
+        config.containers()
+                .proxiedPorts(/* ipv6= */ false)
+                .forEach(port -> elementsOf("proxied").put(port, ""));
         chains.putAll(RoutingMarks.chains(
                 "ip",
                 config.overlays().stream()

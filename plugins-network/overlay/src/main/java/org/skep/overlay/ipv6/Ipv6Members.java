@@ -54,8 +54,10 @@ record Ipv6Members(
                         .add(address.get().hostAddress());
             }
         });
-        map.services().forEach((id, service) -> address(service.networks().get(networkId))
-                .ifPresent(address -> members.vips.put(address, servingByServiceId.getOrDefault(id, Set.of()))));
+        map.services()
+                .forEach((id, service) -> address(service.networks().get(networkId))
+                        .ifPresent(
+                                address -> members.vips.put(address, servingByServiceId.getOrDefault(id, Set.of()))));
         return members;
     }
 
@@ -71,20 +73,23 @@ record Ipv6Members(
      * This assumes that the engine gives a container the same offset in the IPv4 and IPv6 ranges, as it usually does.
      */
     private void addContainerRange(String ipv4, String ipv6) {
-        Cidr.parseIpv4(ipv4).ifPresent(v4 -> Cidr.parseIpv6(ipv6)
-                .map(range -> range.addresses().toList())
-                .ifPresent(v6 -> v4.addresses().forEach(address -> {
-                    int offset = address.address().subtract(v4.address()).intValue();
-                    if (offset < v6.size()) {
-                        remote.put(v6.get(offset), MacAddresses.of(address));
-                    }
-                })));
+        Cidr.parseIpv4(ipv4)
+                .ifPresent(v4 -> Cidr.parseIpv6(ipv6)
+                        .map(range -> range.addresses().toList())
+                        .ifPresent(v6 -> v4.addresses().forEach(address -> {
+                            int offset =
+                                    address.address().subtract(v4.address()).intValue();
+                            if (offset < v6.size()) {
+                                remote.put(v6.get(offset), MacAddresses.of(address));
+                            }
+                        })));
     }
 
     private void addRemote(String ipv4, String ipv6) {
         if (ipv4 != null && ipv6 != null) {
-            Cidr.parseIpv4(ipv4).ifPresent(v4 -> Cidr.parseIpv6(ipv6)
-                    .ifPresent(v6 -> remote.put(v6.asHost(), MacAddresses.of(v4))));
+            Cidr.parseIpv4(ipv4)
+                    .ifPresent(
+                            v4 -> Cidr.parseIpv6(ipv6).ifPresent(v6 -> remote.put(v6.asHost(), MacAddresses.of(v4))));
         }
     }
 }

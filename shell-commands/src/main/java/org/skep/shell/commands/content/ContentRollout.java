@@ -35,8 +35,12 @@ public final class ContentRollout {
             Session session)
             throws InterruptedException {
         ByteString data = type.read(session, file);
-        return run(control, clock, session, () -> type.get(reference), current -> type.contents()
-                .update(current.id(), current.versionNumber(), data, Requesters.of(session)));
+        return run(
+                control,
+                clock,
+                session,
+                () -> type.get(reference),
+                current -> type.contents().update(current.id(), current.versionNumber(), data, Requesters.of(session)));
     }
 
     public Outcome rollback(
@@ -48,8 +52,13 @@ public final class ContentRollout {
             Session session)
             throws InterruptedException {
         OptionalLong version = to.resolve(type.contents(), reference);
-        return run(control, clock, session, () -> type.get(reference), current -> type.contents()
-                .rollback(current.id(), current.versionNumber(), version, Requesters.of(session)));
+        return run(
+                control,
+                clock,
+                session,
+                () -> type.get(reference),
+                current -> type.contents()
+                        .rollback(current.id(), current.versionNumber(), version, Requesters.of(session)));
     }
 
     private Outcome run(

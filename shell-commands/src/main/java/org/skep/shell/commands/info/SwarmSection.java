@@ -88,24 +88,27 @@ record SwarmSection(
                         group -> group.field(
                                 "Task History Retention Limit",
                                 spec.getOrchestration().getTaskHistoryRetentionLimit()))
-                .group("Raft", group -> group.field(
-                                "Snapshot Interval", spec.getRaft().getSnapshotInterval())
-                        .field(
-                                "Number of Old Snapshots to Retain",
-                                spec.getRaft().getKeepOldSnapshots())
-                        .field("Heartbeat Tick", spec.getRaft().getHeartbeatTick())
-                        .field("Election Tick", spec.getRaft().getElectionTick()))
+                .group(
+                        "Raft",
+                        group -> group.field("Snapshot Interval", spec.getRaft().getSnapshotInterval())
+                                .field(
+                                        "Number of Old Snapshots to Retain",
+                                        spec.getRaft().getKeepOldSnapshots())
+                                .field("Heartbeat Tick", spec.getRaft().getHeartbeatTick())
+                                .field("Election Tick", spec.getRaft().getElectionTick()))
                 .group(
                         "Dispatcher",
                         group -> group.field(
                                 "Heartbeat Period",
                                 HumanDurations.format(
                                         Times.duration(spec.getDispatcher().getHeartbeatPeriod()))))
-                .group("CA Configuration", group -> group.field(
-                                "Expiry Duration",
-                                HumanDurations.format(
-                                        Times.duration(spec.getCaConfig().getNodeCertExpiry())))
-                        .field("Force Rotate", spec.getCaConfig().getForceRotate()))
+                .group(
+                        "CA Configuration",
+                        group -> group.field(
+                                        "Expiry Duration",
+                                        HumanDurations.format(Times.duration(
+                                                spec.getCaConfig().getNodeCertExpiry())))
+                                .field("Force Rotate", spec.getCaConfig().getForceRotate()))
                 .field("Autolock Managers", spec.getEncryptionConfig().getAutoLockManagers())
                 .field("Root Rotation In Progress", details.getRootCa().hasRootRotation())
                 .field("Restrict Operators", spec.getRestrictOperators())
@@ -117,8 +120,10 @@ record SwarmSection(
         long percent = (long) (100.0 * usage.getUsedBytes() / Math.max(1, usage.getLimitBytes()));
         group.field("Used", ByteSize.print(usage.getUsedBytes()) + " (" + percent + "%)")
                 .field("Limit", ByteSize.print(usage.getLimitBytes()))
-                .group("By Manager", list -> new TreeMap<>(usage.getManagerBytesMap())
-                        .forEach((hostname, bytes) -> list.field(hostname, ByteSize.print(bytes))));
+                .group(
+                        "By Manager",
+                        list -> new TreeMap<>(usage.getManagerBytesMap())
+                                .forEach((hostname, bytes) -> list.field(hostname, ByteSize.print(bytes))));
     }
 
     private static String blankIfZero(int value) {

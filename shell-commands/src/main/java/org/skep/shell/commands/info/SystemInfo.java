@@ -68,19 +68,23 @@ public final class SystemInfo implements ShellCommand {
         }
         SwarmLifecycle.Status status = section.status();
         return KeyValueLayout.unaligned()
-                .group("Server", server -> server.field("Name", status.hostname())
-                        .field("Server Version", config.version())
-                        .field("Runtime", runtime(status))
-                        .field("Runtime Setting", runtimeSetting())
-                        .field("Operating System", HostPlatform.os())
-                        .field("Architecture", HostPlatform.architecture())
-                        .field("CPUs", Runtime.getRuntime().availableProcessors())
-                        .field("State Dir", config.stateDir())
-                        .field("Swarm", section.state())
-                        .indented(section::print)
-                        .group("Labels", list -> new TreeMap<>(config.labels())
-                                .forEach((key, value) -> list.line(key + "=" + value)))
-                        .group("Warnings", list -> warnings.forEach(list::line)))
+                .group(
+                        "Server",
+                        server -> server.field("Name", status.hostname())
+                                .field("Server Version", config.version())
+                                .field("Runtime", runtime(status))
+                                .field("Runtime Setting", runtimeSetting())
+                                .field("Operating System", HostPlatform.os())
+                                .field("Architecture", HostPlatform.architecture())
+                                .field("CPUs", Runtime.getRuntime().availableProcessors())
+                                .field("State Dir", config.stateDir())
+                                .field("Swarm", section.state())
+                                .indented(section::print)
+                                .group(
+                                        "Labels",
+                                        list -> new TreeMap<>(config.labels())
+                                                .forEach((key, value) -> list.line(key + "=" + value)))
+                                .group("Warnings", list -> warnings.forEach(list::line)))
                 .outcome();
     }
 

@@ -63,12 +63,14 @@ public final class VersionInfo implements ShellCommand {
         }
         return new KeyValueLayout()
                 .group("Client", layout -> layout.field("Version", config.version()))
-                .group("Server", layout -> layout.field("Version", config.version())
-                        .field("Git commit", commit)
-                        .field("Java version", java)
-                        .field("OS/Arch", platform)
-                        .field("Runtime", status.runtime().isEmpty() ? "none" : status.runtime())
-                        .optionalField("Runtime version", status.runtimeVersion()))
+                .group(
+                        "Server",
+                        layout -> layout.field("Version", config.version())
+                                .field("Git commit", commit)
+                                .field("Java version", java)
+                                .field("OS/Arch", platform)
+                                .field("Runtime", status.runtime().isEmpty() ? "none" : status.runtime())
+                                .optionalField("Runtime version", status.runtimeVersion()))
                 .outcome();
     }
 }

@@ -45,9 +45,10 @@ public final class ServiceTable {
                 .toList();
         List<Column<Service>> columns = List.of(
                 Column.of("ID", "ID", service -> TableText.shortId(service.getId(), options.noTrunc())),
-                Column.of("NAME", "Name", service -> service.getSpec()
-                        .getAnnotations()
-                        .getName()),
+                Column.of(
+                        "NAME",
+                        "Name",
+                        service -> service.getSpec().getAnnotations().getName()),
                 Column.of("MODE", "Mode", ServiceTable::mode),
                 Column.of(
                         "REPLICAS",

@@ -68,9 +68,10 @@ public final class NetworkLs implements ShellCommand {
                 .toList();
         List<Column<Network>> columns = List.of(
                 Column.of("NETWORK ID", "ID", network -> TableText.shortId(network.getId(), options.noTrunc())),
-                Column.of("NAME", "Name", network -> network.getSpec()
-                        .getAnnotations()
-                        .getName()),
+                Column.of(
+                        "NAME",
+                        "Name",
+                        network -> network.getSpec().getAnnotations().getName()),
                 Column.of("DRIVER", "Driver", NetworkTree::driver),
                 Column.of("SCOPE", "Scope", NetworkTree::scope),
                 Column.hidden(
@@ -105,8 +106,10 @@ public final class NetworkLs implements ShellCommand {
                 .prefix("id", Network::getId)
                 .label("label", network -> network.getSpec().getAnnotations().getLabelsMap())
                 .search("name", network -> network.getSpec().getAnnotations().getName())
-                .oneOf("scope", List.of("swarm", "local", "global"), (network, scope) -> NetworkTree.scope(network)
-                        .equals(scope))
+                .oneOf(
+                        "scope",
+                        List.of("swarm", "local", "global"),
+                        (network, scope) -> NetworkTree.scope(network).equals(scope))
                 .oneOf(
                         "type",
                         List.of("custom", "builtin"),

@@ -41,8 +41,9 @@ public final class SharedAliasWarning implements DeployListener {
         Map<Key, List<ServiceSpec>> owners = new LinkedHashMap<>();
         for (Service service :
                 deployed.isEmpty() ? List.<Service>of() : control.services().list()) {
-            keys(service.getSpec()).forEach(key -> owners.computeIfAbsent(key, any -> new ArrayList<>())
-                    .add(service.getSpec()));
+            keys(service.getSpec())
+                    .forEach(key -> owners.computeIfAbsent(key, any -> new ArrayList<>())
+                            .add(service.getSpec()));
         }
         owners.forEach((key, specs) -> specs.stream()
                 .filter(spec -> deployed.contains(name(spec)))

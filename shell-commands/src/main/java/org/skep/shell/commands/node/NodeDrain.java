@@ -119,9 +119,12 @@ public final class NodeDrain implements ShellCommand, Validatable {
         }
         List<Task> tasks =
                 waits() ? control.tasks().onNode(control.nodes().get(node).getId()) : List.of();
-        Node drained = NodeEdits.update(control, node, spec -> spec.setAvailability(NodeSpec.Availability.DRAIN)
-                .setForceDrain(force || spec.getForceDrain() && !spec.getKeepVolumes())
-                .clearKeepVolumes());
+        Node drained = NodeEdits.update(
+                control,
+                node,
+                spec -> spec.setAvailability(NodeSpec.Availability.DRAIN)
+                        .setForceDrain(force || spec.getForceDrain() && !spec.getKeepVolumes())
+                        .clearKeepVolumes());
         if (waits()) {
             new DrainProgress(control, clock, session).await(drained, node, tasks, Optional.ofNullable(timeout));
         }

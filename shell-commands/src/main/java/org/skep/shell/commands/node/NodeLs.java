@@ -51,8 +51,10 @@ public final class NodeLs implements ShellCommand {
                             == value.equals("accepted"))
             .prefix("name", node -> node.getDescription().getHostname())
             .label("node.label", node -> node.getSpec().getAnnotations().getLabelsMap())
-            .oneOf("role", List.of("manager", "worker"), (node, role) -> NodeTree.role(node.getRole())
-                    .equals(role));
+            .oneOf(
+                    "role",
+                    List.of("manager", "worker"),
+                    (node, role) -> NodeTree.role(node.getRole()).equals(role));
 
     @Mixin
     private ListOptions options = new ListOptions();
@@ -98,9 +100,10 @@ public final class NodeLs implements ShellCommand {
                         node -> TableText.capitalize(
                                 node.getSpec().getAvailability().name())),
                 Column.of("MANAGER STATUS", "ManagerStatus", NodeLs::managerStatus),
-                Column.of("ENGINE VERSION", "EngineVersion", node -> node.getDescription()
-                        .getEngine()
-                        .getEngineVersion()),
+                Column.of(
+                        "ENGINE VERSION",
+                        "EngineVersion",
+                        node -> node.getDescription().getEngine().getEngineVersion()),
                 healthy ? Column.hidden("PROBLEM", "Problem", problem) : Column.of("PROBLEM", "Problem", problem),
                 Column.hidden("SELF", "Self", node -> node.getId().equals(localNodeId)),
                 Column.hidden("TLS STATUS", "TLSStatus", node -> tlsStatus(node, clusterRootCa)));

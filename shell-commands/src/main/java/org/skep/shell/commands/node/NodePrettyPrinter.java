@@ -30,40 +30,55 @@ final class NodePrettyPrinter {
                 .labels("Labels", node.getSpec().getAnnotations().getLabelsMap())
                 .field("Hostname", description.getHostname())
                 .field("Joined at", Times.instant(node.getMeta().getCreatedAt()))
-                .group("Status", layout -> layout.field(
-                                "State",
-                                TableText.capitalize(node.getStatus().getState().name()))
-                        .optionalField("Message", node.getStatus().getMessage())
-                        .optionalField("Problem", description.getProblem())
-                        .field(
-                                "Availability",
-                                TableText.capitalize(
-                                        node.getSpec().getAvailability().name()))
-                        .optionalField("Address", node.getStatus().getAddr()))
+                .group(
+                        "Status",
+                        layout -> layout.field(
+                                        "State",
+                                        TableText.capitalize(
+                                                node.getStatus().getState().name()))
+                                .optionalField("Message", node.getStatus().getMessage())
+                                .optionalField("Problem", description.getProblem())
+                                .field(
+                                        "Availability",
+                                        TableText.capitalize(
+                                                node.getSpec().getAvailability().name()))
+                                .optionalField("Address", node.getStatus().getAddr()))
                 .group("Manager Status", layout -> printManagerStatus(node, layout))
-                .group("Platform", layout -> layout.field(
-                                "Operating System", description.getPlatform().getOs())
-                        .field("Architecture", description.getPlatform().getArchitecture()))
-                .group("Resources", layout -> layout.field(
-                                "CPUs", Cpus.print(description.getResources().getNanoCpus()))
-                        .field(
-                                "Memory",
-                                ByteSize.print(description.getResources().getMemoryBytes()))
-                        .optionalField(
-                                "Generic",
-                                description.getResources().getGenericList().stream()
-                                        .map(GenericResourceOption::print)
-                                        .collect(Collectors.joining(", "))))
+                .group(
+                        "Platform",
+                        layout -> layout.field(
+                                        "Operating System",
+                                        description.getPlatform().getOs())
+                                .field("Architecture", description.getPlatform().getArchitecture()))
+                .group(
+                        "Resources",
+                        layout -> layout.field(
+                                        "CPUs",
+                                        Cpus.print(description.getResources().getNanoCpus()))
+                                .field(
+                                        "Memory",
+                                        ByteSize.print(
+                                                description.getResources().getMemoryBytes()))
+                                .optionalField(
+                                        "Generic",
+                                        description.getResources().getGenericList().stream()
+                                                .map(GenericResourceOption::print)
+                                                .collect(Collectors.joining(", "))))
                 .group("Plugins", layout -> pluginNamesByType(description).forEach(layout::field))
                 .optionalField("Skep Version", description.getSkepVersion())
                 .field("Engine Version", description.getEngine().getEngineVersion())
                 .labels("Engine Labels", description.getEngine().getLabelsMap())
-                .group("Networking", layout -> layout.optionalField(
-                                "Data Path Address", description.getNetworking().getDataAddress())
-                        .group("Warnings", list -> description
-                                .getNetworking()
-                                .getWarningsList()
-                                .forEach(list::line)))
+                .group(
+                        "Networking",
+                        layout -> layout.optionalField(
+                                        "Data Path Address",
+                                        description.getNetworking().getDataAddress())
+                                .group(
+                                        "Warnings",
+                                        list -> description
+                                                .getNetworking()
+                                                .getWarningsList()
+                                                .forEach(list::line)))
                 .group("TLS Info", layout -> printTls(description, layout))
                 .outcome();
     }

@@ -139,9 +139,11 @@ record PluginProgress(Control control, Session session, SwarmPlugin started, Opt
                 before.network().stream()
                         .filter(name -> !after.network().contains(name))
                         .toList());
-        new DriverUsers(control).describe(removed).forEach(line -> session.err()
-                .println("WARNING! " + target() + " lacks a driver. " + line + " \"plugin rollback " + started.getName()
-                        + "\" restores the driver."));
+        new DriverUsers(control)
+                .describe(removed)
+                .forEach(line -> session.err()
+                        .println("WARNING! " + target() + " lacks a driver. " + line + " \"plugin rollback "
+                                + started.getName() + "\" restores the driver."));
     }
 
     private PluginVersion targetVersion() {

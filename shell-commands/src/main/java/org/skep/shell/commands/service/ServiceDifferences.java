@@ -28,10 +28,14 @@ final class ServiceDifferences {
         // The platforms come from the registry.
         builder.getTaskBuilder().getPlacementBuilder().clearPlatforms();
         ContainerSpec.Builder container = builder.getTaskBuilder().getContainerBuilder();
-        container.getSecretsBuilderList().forEach(secret -> secret.clearSecretId()
-                .setFile(FileDefaults.apply(secret.getFile(), secret.getSecretName())));
-        container.getConfigsBuilderList().forEach(config -> config.clearConfigId()
-                .setFile(FileDefaults.apply(config.getFile(), config.getConfigName())));
+        container
+                .getSecretsBuilderList()
+                .forEach(secret ->
+                        secret.clearSecretId().setFile(FileDefaults.apply(secret.getFile(), secret.getSecretName())));
+        container
+                .getConfigsBuilderList()
+                .forEach(config ->
+                        config.clearConfigId().setFile(FileDefaults.apply(config.getFile(), config.getConfigName())));
         return builder;
     }
 }

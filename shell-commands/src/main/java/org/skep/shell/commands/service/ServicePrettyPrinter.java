@@ -67,9 +67,12 @@ record ServicePrettyPrinter(UnaryOperator<String> networkName, List<ServiceOptio
                         spec.getTask().getNetworksList().stream()
                                 .map(network -> networkName.apply(network.getTarget()))
                                 .collect(Collectors.joining(" ")));
-        layout.group("Virtual IPs", section -> service.getEndpoint()
-                .getVirtualIpsList()
-                .forEach(virtualIp -> section.field(networkName.apply(virtualIp.getNetworkId()), virtualIp.getAddr())));
+        layout.group(
+                "Virtual IPs",
+                section -> service.getEndpoint()
+                        .getVirtualIpsList()
+                        .forEach(virtualIp ->
+                                section.field(networkName.apply(virtualIp.getNetworkId()), virtualIp.getAddr())));
         specPrinter.section("Endpoint").accept(layout);
         return layout.group("Ports", specPrinter.section("Ports")).outcome();
     }

@@ -143,8 +143,9 @@ public final class ServiceUpdate implements ShellCommand, DynamicFlags, Validata
                 : draft.build();
         Service updated = control.services()
                 .update(current.getId(), current.getMeta().getVersion().getIndex(), spec, Requesters.of(session));
-        pluginFlags.removalWarnings(flags, current.getSpec()).forEach(line -> session.err()
-                .println("warning: " + line));
+        pluginFlags
+                .removalWarnings(flags, current.getSpec())
+                .forEach(line -> session.err().println("warning: " + line));
         return updated;
     }
 }

@@ -113,11 +113,13 @@ record ReleaseWaiter(Control control, InstantSource clock, Session session, Stri
     }
 
     private StackRelease awaitResult(long number, BooleanSupplier givesUp) throws InterruptedException {
-        return WaitLoop.every(POLL_INTERVAL, () -> control.stacks().history(stack).stream()
-                        .filter(revision -> revision.getNumber() == number)
-                        .map(StackRevision::getRelease)
-                        .findFirst()
-                        .orElse(StackRelease.getDefaultInstance()))
+        return WaitLoop.every(
+                        POLL_INTERVAL,
+                        () -> control.stacks().history(stack).stream()
+                                .filter(revision -> revision.getNumber() == number)
+                                .map(StackRevision::getRelease)
+                                .findFirst()
+                                .orElse(StackRelease.getDefaultInstance()))
                 .detachedMessage(
                         "Operation continuing in background.\nUse `stack history " + stack + "` to check progress.")
                 .until(release -> release.getResult() != StackRelease.Result.IN_PROGRESS || givesUp.getAsBoolean());

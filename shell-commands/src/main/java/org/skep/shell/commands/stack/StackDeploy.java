@@ -213,7 +213,7 @@ public final class StackDeploy implements ShellCommand, DynamicFlags, Validatabl
                 build = true;
             }
             data = DataNotice.of(session, dryRun || waitOptions.quiet(), () -> DataChanges.ofStack(control, stack));
-            try (SwarmBuilds.Reservation ignored = reserveImages(loadedProject)) {
+            try (SwarmBuilds.Reservation _ = reserveImages(loadedProject)) {
                 changes = deploy(
                         build
                                 ? buildImages(loadedProject, archive, session)
@@ -228,8 +228,11 @@ public final class StackDeploy implements ShellCommand, DynamicFlags, Validatabl
             return StackChanges.diffOutcome(changes);
         }
         return data.printAfter(() -> StackChanges.printAndWait(
-                stack, changes, waitOptions, session, quiet -> new ReleaseWaiter(control, clock, session, stack)
-                        .await(changes, rollsBack, quiet)));
+                stack,
+                changes,
+                waitOptions,
+                session,
+                quiet -> new ReleaseWaiter(control, clock, session, stack).await(changes, rollsBack, quiet)));
     }
 
     private List<StackChange> deploy(Project loaded, boolean rollsBack, String commit, Session session)
@@ -243,8 +246,11 @@ public final class StackDeploy implements ShellCommand, DynamicFlags, Validatabl
                         .build();
         List<StackChange> changes = dryRun
                 ? control.stacks().dryRun(stack, spec, prune)
-                : DeployListener.around(listeners, spec.getServicesList(), session, () -> control.stacks()
-                        .deploy(stack, spec, prune, Requesters.of(session), commit));
+                : DeployListener.around(
+                        listeners,
+                        spec.getServicesList(),
+                        session,
+                        () -> control.stacks().deploy(stack, spec, prune, Requesters.of(session), commit));
         spec.getServicesList().stream()
                 .flatMap(service -> serviceOptions.warnings(service).stream())
                 .forEach(line -> session.err().println("warning: " + line));

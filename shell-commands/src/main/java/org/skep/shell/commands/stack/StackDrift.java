@@ -17,13 +17,12 @@ final class StackDrift {
     static Map<String, String> of(List<StackChange> rollback) {
         Map<String, String> drift = new TreeMap<>();
         for (StackChange change : rollback) {
-            String difference =
-                    switch (change.getAction()) {
-                        case CREATE -> "removed";
-                        case REMOVE -> "added";
-                        case UPDATE -> String.join(", ", changedFields(change.getAfter(), change.getBefore()));
-                        default -> "";
-                    };
+            String difference = switch (change.getAction()) {
+                case CREATE -> "removed";
+                case REMOVE -> "added";
+                case UPDATE -> String.join(", ", changedFields(change.getAfter(), change.getBefore()));
+                default -> "";
+            };
             if (change.getNoun().equals("service") && !difference.isEmpty()) {
                 drift.put(change.getName(), difference);
             }

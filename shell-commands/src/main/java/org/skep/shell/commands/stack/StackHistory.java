@@ -107,16 +107,15 @@ public final class StackHistory implements ShellCommand {
 
     private static String result(StackRevision revision) {
         StackRelease release = revision.getRelease();
-        String result =
-                switch (release.getResult()) {
-                    case IN_PROGRESS -> "In progress";
-                    case SUCCEEDED -> "Succeeded";
-                    case FAILED -> "Failed";
-                    case ROLLED_BACK -> "Rolled back";
-                    case SUPERSEDED -> "Superseded";
-                    case ABORTED -> "Aborted";
-                    case UNKNOWN, UNRECOGNIZED -> "";
-                };
+        String result = switch (release.getResult()) {
+            case IN_PROGRESS -> "In progress";
+            case SUCCEEDED -> "Succeeded";
+            case FAILED -> "Failed";
+            case ROLLED_BACK -> "Rolled back";
+            case SUPERSEDED -> "Superseded";
+            case ABORTED -> "Aborted";
+            case UNKNOWN, UNRECOGNIZED -> "";
+        };
         return release.getReason().isEmpty() ? result : result + ": " + release.getReason();
     }
 

@@ -93,8 +93,10 @@ public final class StackRm implements ShellCommand {
         });
         if (!detach.isSet()) {
             try {
-                timeout.await("the tasks to stop", "node ps", () -> new ServiceWaiter(control, clock, Optional.empty())
-                        .awaitRemoved(removed, session));
+                timeout.await(
+                        "the tasks to stop",
+                        "node ps",
+                        () -> new ServiceWaiter(control, clock, Optional.empty()).awaitRemoved(removed, session));
             } catch (SkepException e) {
                 // The outcome may have the errors of other stacks.
                 return new Outcome.Several(List.of(outcome), List.of(e));

@@ -87,8 +87,11 @@ public final class StackRollback implements ShellCommand {
             session.err().flush();
         }
         return StackChanges.printAndWait(
-                stack, changes, waitOptions, session, quiet -> new ReleaseWaiter(control, clock, session, stack)
-                        .awaitRollback(changes, quiet));
+                stack,
+                changes,
+                waitOptions,
+                session,
+                quiet -> new ReleaseWaiter(control, clock, session, stack).awaitRollback(changes, quiet));
     }
 
     private void confirmWarnings(Session session) throws InterruptedException {

@@ -29,9 +29,10 @@ final class HistoryTable {
                 Column.of("METRIC", "Metric", row -> row.key().measure()),
                 Column.of("HISTORY", "History", row -> row.series().sparkline(WIDTH)),
                 Column.of("NOW", "Now", row -> row.key().unit().format(row.now())),
-                Column.of("MAX", "Max", row -> row.key()
-                        .unit()
-                        .format(row.series().max())));
+                Column.of(
+                        "MAX",
+                        "Max",
+                        row -> row.key().unit().format(row.series().max())));
         return Outcome.table(columns, rows, options);
     }
 }

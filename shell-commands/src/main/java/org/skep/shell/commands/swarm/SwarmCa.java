@@ -145,8 +145,9 @@ public final class SwarmCa implements ShellCommand, Validatable {
 
     private void await(Session session) throws InterruptedException {
         ProgressDisplay display = quiet ? ProgressDisplay.NONE : ProgressDisplay.forSession(session);
-        WaitLoop.every(POLL_INTERVAL, () -> control.leader()
-                        .call(leader -> leader.getRotation(RotationRequest.getDefaultInstance())))
+        WaitLoop.every(
+                        POLL_INTERVAL,
+                        () -> control.leader().call(leader -> leader.getRotation(RotationRequest.getDefaultInstance())))
                 .progress(rotation -> display.show(List.of(line(rotation))))
                 .detachedMessage(
                         "Operation continuing in background.\nUse `info` to see whether it is still in progress.")

@@ -36,12 +36,13 @@ public final class SwarmLeave implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        swarm.leave(force).ifPresent(images -> session.err()
-                .println(
-                        "warning: the other managers may have no copy of this node's images, so the images were kept in "
-                                + images
-                                + ". If \"image ls\" on another manager shows 0 copies, copy the files to \"images\" in that manager's"
-                                + " state directory. Then delete the kept directory."));
+        swarm.leave(force)
+                .ifPresent(images -> session.err()
+                        .println(
+                                "warning: the other managers may have no copy of this node's images, so the images were kept in "
+                                        + images
+                                        + ". If \"image ls\" on another manager shows 0 copies, copy the files to \"images\" in that manager's"
+                                        + " state directory. Then delete the kept directory."));
         return Outcome.text("Node left the swarm.");
     }
 }

@@ -96,8 +96,9 @@ public final class SwarmRebalance implements ShellCommand {
         Function<Move, String> taskNameOf = move -> taskNamesById.getOrDefault(move.getTask(), move.getTask());
         if (!dryRun && !detach.isSet() && !moves.isEmpty()) {
             timeout.await(
-                    "the tasks to move", "service ls", () -> new RebalanceProgress(control, session, moves, taskNameOf)
-                            .await());
+                    "the tasks to move",
+                    "service ls",
+                    () -> new RebalanceProgress(control, session, moves, taskNameOf).await());
         }
         return Outcome.table(
                 List.of(

@@ -145,18 +145,20 @@ public final class SwarmUpgrade implements ShellCommand, Validatable {
                                 control.clusters().managers().getLeader())
                         .steps(nodes);
         for (List<Node> step : steps) {
-            int number = rows.isEmpty() ? 1 : rows.get(rows.size() - 1).number() + 1;
+            int number = rows.isEmpty() ? 1 : rows.getLast().number() + 1;
             step.forEach(node -> rows.add(new PlanRow(number, node)));
         }
         return Outcome.table(
                 List.of(
                         Column.of("STEP", "Step", row -> Integer.toString(row.number())),
-                        Column.of("NODE", "Node", row -> row.node()
-                                .getDescription()
-                                .getHostname()),
-                        Column.of("FROM", "From", row -> row.node()
-                                .getDescription()
-                                .getSkepVersion()),
+                        Column.of(
+                                "NODE",
+                                "Node",
+                                row -> row.node().getDescription().getHostname()),
+                        Column.of(
+                                "FROM",
+                                "From",
+                                row -> row.node().getDescription().getSkepVersion()),
                         Column.of("TO", "To", row -> release.getVersion())),
                 rows,
                 options);
@@ -179,9 +181,10 @@ public final class SwarmUpgrade implements ShellCommand, Validatable {
                 List.of(
                         Column.hidden("ID", "ID", status -> status.node().getId()),
                         Column.of("NODE", "Node", NodeUpgradeStatus::hostname),
-                        Column.of("VERSION", "Version", status -> status.node()
-                                .getDescription()
-                                .getSkepVersion()),
+                        Column.of(
+                                "VERSION",
+                                "Version",
+                                status -> status.node().getDescription().getSkepVersion()),
                         Column.of(
                                 "STATE",
                                 "State",

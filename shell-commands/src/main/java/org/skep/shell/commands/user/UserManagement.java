@@ -216,7 +216,7 @@ public final class UserManagement {
 
     /** Returns the swarm user if there is one, and otherwise the local user. */
     private static User swarmUserOrLocal(List<User> users) {
-        return users.get(users.size() - 1);
+        return users.getLast();
     }
 
     private UserChangeResult change(String name, UserChange.Builder change, Session session) {

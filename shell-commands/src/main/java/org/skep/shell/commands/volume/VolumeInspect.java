@@ -52,8 +52,10 @@ public final class VolumeInspect implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        return format.print(references, reference -> WorkerVolumes.ifWorker(workerVolumes)
-                .map(worker -> worker.inspect(reference))
-                .orElseGet(() -> VolumeTree.of(control.volumes().get(reference))));
+        return format.print(
+                references,
+                reference -> WorkerVolumes.ifWorker(workerVolumes)
+                        .map(worker -> worker.inspect(reference))
+                        .orElseGet(() -> VolumeTree.of(control.volumes().get(reference))));
     }
 }

@@ -97,10 +97,13 @@ public final class VolumeLs implements ShellCommand {
         Column<Volume> labelLookup = LabelColumns.lookupColumn(
                 volume -> volume.getSpec().getAnnotations().getLabelsMap());
         Column<Volume> nodes = Column.of("NODES", "Nodes", VolumeLs::nodes);
-        Column<Volume> size = Column.of("SIZE", "Size", volume -> new VolumeSummary(volume)
-                .sizeBytes()
-                .map(DecimalSize::print)
-                .orElse(""));
+        Column<Volume> size = Column.of(
+                "SIZE",
+                "Size",
+                volume -> new VolumeSummary(volume)
+                        .sizeBytes()
+                        .map(DecimalSize::print)
+                        .orElse(""));
         Column<Volume> status = Column.of("STATUS", "Status", volume -> new VolumeSummary(volume).status());
         Instant now = Instant.now();
         Column<Volume> backup = Column.of("LAST BACKUP", "LastBackup", volume -> LastBackupText.of(volume, now));
@@ -121,9 +124,10 @@ public final class VolumeLs implements ShellCommand {
     private static FilterKeys<Volume> filterKeys(Set<String> used) {
         return new FilterKeys<Volume>()
                 .flag(DANGLING, (volume, dangling) -> used.contains(Names.of(volume)) != dangling)
-                .key("driver", (volume, driver) -> VolumeLocations.driver(volume)
-                        .getName()
-                        .equals(driver))
+                .key(
+                        "driver",
+                        (volume, driver) ->
+                                VolumeLocations.driver(volume).getName().equals(driver))
                 .label("label", volume -> volume.getSpec().getAnnotations().getLabelsMap())
                 .search("name", Names::of);
     }

@@ -100,11 +100,13 @@ public final class VolumePrune implements ShellCommand, Validatable {
         }
         Map<String, Volume> listed = volumes.stream().collect(Collectors.toMap(Names::of, volume -> volume));
         return new Pruner("Deleted Volumes:")
-                .prune(volumes.stream().map(Names::of).toList(), name -> new VolumeRemover(control, session)
-                        .remove(
-                                force
-                                        ? VolumeRemover.allCopies(name)
-                                        : VolumeRemover.onlyListedCopies(listed.get(name))));
+                .prune(
+                        volumes.stream().map(Names::of).toList(),
+                        name -> new VolumeRemover(control, session)
+                                .remove(
+                                        force
+                                                ? VolumeRemover.allCopies(name)
+                                                : VolumeRemover.onlyListedCopies(listed.get(name))));
     }
 
     private static Volume withoutKeptCopies(Volume volume) {

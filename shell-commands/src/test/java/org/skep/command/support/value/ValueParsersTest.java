@@ -103,8 +103,9 @@ class ValueParsersTest {
         assertThat(MountParser.parse("type=bind,src=/etc,dst=/conf,ro=false,bind-propagation=rslave"))
                 .returns(Mount.Type.BIND, Mount::getType)
                 .returns(false, Mount::getReadonly)
-                .returns(Mount.BindOptions.Propagation.RSLAVE, mount -> mount.getBindOptions()
-                        .getPropagation());
+                .returns(
+                        Mount.BindOptions.Propagation.RSLAVE,
+                        mount -> mount.getBindOptions().getPropagation());
         assertThat(MountParser.parse("type=tmpfs,destination=/run,tmpfs-size=64m,tmpfs-mode=1770"))
                 .returns(64L << 20, mount -> mount.getTmpfsOptions().getSizeBytes())
                 .returns(01770, mount -> mount.getTmpfsOptions().getMode());

@@ -36,7 +36,7 @@ final class ServiceFlagRunner {
     ServiceSpec created(String... words) {
         String[] line = Stream.concat(Stream.of("-d"), Arrays.stream(words)).toArray(String[]::new);
         CommandRunner.run(create(), session, line);
-        return control.services.get(control.services.size() - 1).getSpec();
+        return control.services.getLast().getSpec();
     }
 
     /** Returns the spec after {@code service update}. */

@@ -101,8 +101,8 @@ class ServiceWaitTest {
         Task[] tasks = {task(1, TaskState.RUNNING), task(2, TaskState.RUNNING)};
         ServiceState rolledBack = with(updating(UpdateState.ROLLBACK_COMPLETED, "rollback completed"), tasks);
 
-        assertThatThrownBy(
-                        () -> await(List.of(with(updating(UpdateState.ROLLBACK_STARTED, message), tasks), rolledBack)))
+        assertThatThrownBy(() ->
+                        await(List.of(with(updating(UpdateState.ROLLBACK_STARTED, message), tasks), rolledBack)))
                 .hasMessage("service web did not converge: " + message);
         assertThatThrownBy(() -> await(List.of(rolledBack), "--for", "updated"))
                 .hasMessage("service web did not converge: update rolled back");

@@ -140,8 +140,10 @@ class TaskExecTest {
         assertThatThrownBy(() -> run("-it", "web.1", "sh")).hasMessage("the input device is not a TTY");
         session.screen(80, 24);
         assertThatThrownBy(() -> run("-i", "web.1", "cat"))
-                .isInstanceOfSatisfying(SkepException.class, e -> assertThat(e.line())
-                        .isEqualTo("-i without -t cannot read from a terminal (add -t, or pipe the input)"));
+                .isInstanceOfSatisfying(
+                        SkepException.class,
+                        e -> assertThat(e.line())
+                                .isEqualTo("-i without -t cannot read from a terminal (add -t, or pipe the input)"));
         assertThat(reach.started).isEmpty();
     }
 

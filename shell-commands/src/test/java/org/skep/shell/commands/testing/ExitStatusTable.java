@@ -131,10 +131,12 @@ public abstract class ExitStatusTable {
 
     /** Returns the rows for the method {@code table} of a subclass. */
     protected static Stream<Arguments> rows(Predicate<Command> commands) {
-        return Stream.of(Command.values()).filter(commands).flatMap(command -> Stream.of(Subject.values())
-                .filter(subject -> applies(command, subject))
-                .flatMap(subject ->
-                        Stream.of(Behavior.values()).map(behavior -> Arguments.of(command, subject, behavior))));
+        return Stream.of(Command.values())
+                .filter(commands)
+                .flatMap(command -> Stream.of(Subject.values())
+                        .filter(subject -> applies(command, subject))
+                        .flatMap(subject -> Stream.of(Behavior.values())
+                                .map(behavior -> Arguments.of(command, subject, behavior))));
     }
 
     /** A Compose project has no jobs, and a one-off command has no update. */
@@ -306,17 +308,15 @@ public abstract class ExitStatusTable {
     }
 
     private ServiceState tested(Service service) {
-        List<Task.Builder> tasks =
-                switch (behavior) {
-                    case STARTS, SLOW -> List.of(succeeding(service));
-                    case NO_NODE ->
-                        List.of(task(service, 0, TaskState.PENDING, 0, behavior.error)
-                                .clearNodeId());
-                    case CANNOT_START -> attempts(service, TaskState.STARTING, 1, TaskState.FAILED, 0);
-                    case REJECTED -> attempts(service, TaskState.PREPARING, 1, TaskState.REJECTED, 0);
-                    case EXITS_EARLY -> attempts(service, TaskState.RUNNING, 3, TaskState.FAILED, 3);
-                    case UNHEALTHY -> unhealthy(service);
-                };
+        List<Task.Builder> tasks = switch (behavior) {
+            case STARTS, SLOW -> List.of(succeeding(service));
+            case NO_NODE ->
+                List.of(task(service, 0, TaskState.PENDING, 0, behavior.error).clearNodeId());
+            case CANNOT_START -> attempts(service, TaskState.STARTING, 1, TaskState.FAILED, 0);
+            case REJECTED -> attempts(service, TaskState.PREPARING, 1, TaskState.REJECTED, 0);
+            case EXITS_EARLY -> attempts(service, TaskState.RUNNING, 3, TaskState.FAILED, 3);
+            case UNHEALTHY -> unhealthy(service);
+        };
         return Fakes.serviceStatus(
                 now, service, tasks.stream().map(Task.Builder::build).toArray(Task[]::new));
     }

@@ -21,11 +21,14 @@ public final class FakeBackups {
     public boolean restored;
 
     FakeBackups(FakeLeader leader) {
-        leader.on(ControlGrpc.getListObjectsMethod(), request -> ObjectList.newBuilder()
-                .addObjects(ObjectChange.newBuilder()
-                        .setCluster(Cluster.newBuilder().setId("cluster1")))
-                .addObjects(ObjectChange.newBuilder().setNode(Node.newBuilder().setId(Fakes.NODE)))
-                .build());
+        leader.on(
+                ControlGrpc.getListObjectsMethod(),
+                request -> ObjectList.newBuilder()
+                        .addObjects(ObjectChange.newBuilder()
+                                .setCluster(Cluster.newBuilder().setId("cluster1")))
+                        .addObjects(ObjectChange.newBuilder()
+                                .setNode(Node.newBuilder().setId(Fakes.NODE)))
+                        .build());
         leader.on(ControlGrpc.getRestoreObjectsMethod(), request -> {
             restored |= !request.getDryRun();
             return StackChangeList.newBuilder().addAllChanges(changes).build();

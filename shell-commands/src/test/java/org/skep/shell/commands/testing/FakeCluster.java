@@ -73,9 +73,10 @@ public final class FakeCluster {
             rotated += request.getRotate() ? 1 : 0;
             return UnlockKey.newBuilder().setKey("SWMKEY-1-" + rotated).build();
         });
-        leader.on(ControlGrpc.getGetRootCertificateMethod(), request -> RootCertificate.newBuilder()
-                .setPem(rootCertificate())
-                .build());
+        leader.on(
+                ControlGrpc.getGetRootCertificateMethod(),
+                request ->
+                        RootCertificate.newBuilder().setPem(rootCertificate()).build());
         leader.onChange(
                 ControlGrpc.getRotateRootMethod(),
                 request -> signer = request.hasSigner()

@@ -196,12 +196,14 @@ public final class FakeControl extends StubControl {
         leader.onChange(
                 ControlGrpc.getRemoveServiceMethod(),
                 request -> services.remove(services().get(request.getReference())));
-        leader.on(ControlGrpc.getExplainServiceMethod(), request -> ExplanationList.newBuilder()
-                .addExplanations(Explanation.newBuilder()
-                        .setTask("task1x1aaaaaaaaaaaaaaaaaa")
-                        .setSubject(Names.of(services().get(request.getReference())) + ".1")
-                        .addAllReasons(List.of("a", "b")))
-                .build());
+        leader.on(
+                ControlGrpc.getExplainServiceMethod(),
+                request -> ExplanationList.newBuilder()
+                        .addExplanations(Explanation.newBuilder()
+                                .setTask("task1x1aaaaaaaaaaaaaaaaaa")
+                                .setSubject(Names.of(services().get(request.getReference())) + ".1")
+                                .addAllReasons(List.of("a", "b")))
+                        .build());
     }
 
     private void serveNodes() {
@@ -270,23 +272,30 @@ public final class FakeControl extends StubControl {
             volumeUpdates.add(request);
             return volumes().get(request.getReference());
         });
-        leader.on(ControlGrpc.getListDataRowsMethod(), request -> DataRowList.newBuilder()
-                .addAllRows(dataRows.apply(request))
-                .build());
-        leader.on(ControlGrpc.getFindVolumeCopiesMethod(), request -> VolumeList.newBuilder()
-                .addAllVolumes(volumes.stream()
-                        .filter(volume -> request.getVolumeIdsList().contains(volume.getId()))
-                        .filter(volume -> !request.getOnlyUnused() || !mountedVolumes.contains(Names.of(volume)))
-                        .toList())
-                .build());
+        leader.on(
+                ControlGrpc.getListDataRowsMethod(),
+                request -> DataRowList.newBuilder()
+                        .addAllRows(dataRows.apply(request))
+                        .build());
+        leader.on(
+                ControlGrpc.getFindVolumeCopiesMethod(),
+                request -> VolumeList.newBuilder()
+                        .addAllVolumes(volumes.stream()
+                                .filter(volume -> request.getVolumeIdsList().contains(volume.getId()))
+                                .filter(volume ->
+                                        !request.getOnlyUnused() || !mountedVolumes.contains(Names.of(volume)))
+                                .toList())
+                        .build());
         leader.on(
                 ControlGrpc.getPlanVolumeMoveMethod(),
                 request -> InterruptionPlan.newBuilder().addAllLines(movePlan).build());
         // The stored volume is the result of the move.
-        leader.on(ControlGrpc.getMoveVolumeMethod(), request -> VolumeList.newBuilder()
-                .addVolumes(volumes().get(request.getReference()).toBuilder()
-                        .setMove(VolumeMove.newBuilder().setId("move").setToNodeId(request.getNode())))
-                .build());
+        leader.on(
+                ControlGrpc.getMoveVolumeMethod(),
+                request -> VolumeList.newBuilder()
+                        .addVolumes(volumes().get(request.getReference()).toBuilder()
+                                .setMove(VolumeMove.newBuilder().setId("move").setToNodeId(request.getNode())))
+                        .build());
         leader.on(ControlGrpc.getRemoveVolumeMethod(), request -> {
             volumeRemovals.add(request);
             Volume volume = volumes().get(request.getReference());

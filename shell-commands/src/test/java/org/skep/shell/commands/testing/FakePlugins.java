@@ -51,11 +51,13 @@ public final class FakePlugins implements SwarmBundles {
                 ControlGrpc.getListPluginsMethod(),
                 request -> PluginList.newBuilder().addAllPlugins(all).build());
         leader.on(ControlGrpc.getGetPluginMethod(), request -> get(request.getReference()));
-        leader.on(ControlGrpc.getChangePluginsMethod(), request -> PluginList.newBuilder()
-                .addAllPlugins(request.getPluginsList().stream()
-                        .map(plugin -> plugin.getId().isEmpty() ? install(plugin) : update(plugin))
-                        .toList())
-                .build());
+        leader.on(
+                ControlGrpc.getChangePluginsMethod(),
+                request -> PluginList.newBuilder()
+                        .addAllPlugins(request.getPluginsList().stream()
+                                .map(plugin -> plugin.getId().isEmpty() ? install(plugin) : update(plugin))
+                                .toList())
+                        .build());
         leader.on(ControlGrpc.getGetExtensionStatusMethod(), request -> status(request.getReference()));
     }
 

@@ -36,9 +36,11 @@ public final class FakeStacks {
             }
             return result();
         });
-        leader.on(ControlGrpc.getGetStackHistoryMethod(), request -> StackRevisionList.newBuilder()
-                .addAllRevisions(revisions)
-                .build());
+        leader.on(
+                ControlGrpc.getGetStackHistoryMethod(),
+                request -> StackRevisionList.newBuilder()
+                        .addAllRevisions(revisions)
+                        .build());
         leader.on(ControlGrpc.getRemoveStackMethod(), request -> {
             calls.add("remove " + request.getReference());
             return result();

@@ -1,10 +1,14 @@
 package org.skep.alerts.channel;
 
-import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.UnknownHostException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -12,7 +16,6 @@ import java.time.format.DateTimeParseException;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
@@ -20,7 +23,6 @@ import org.osgi.service.component.annotations.Component;
 import org.skep.api.SkepException;
 import org.skep.api.alert.Delivery;
 import org.skep.api.swarm.SecretValue;
-import org.skep.api.util.Threads;
 
 /** Sends requests to secret URLs. No result or error contains any part of a URL. Thread-safe. */
 @Component(service = HttpSender.class)
@@ -82,29 +84,39 @@ public final class HttpSender {
 
     private Delivery send(String method, SecretValue url, Map<String, String> headers, String body)
             throws InterruptedException {
-        try (NotifierRequest call = new NotifierRequest(method, parseUrl(url), headers, body, timeout)) {
-            return await(call);
-        } catch (IOException e) {
-            return new Delivery.Failed(describe(e), Duration.ZERO);
-        }
-    }
-
-    /** Runs the call on its own thread, so that one timeout covers the name lookup, the handshake and the response. */
-    private Delivery await(NotifierRequest call) throws InterruptedException {
-        FutureTask<NotifierRequest.Response> task = new FutureTask<>(call);
-        Threads.start("skep-alerts-http", task);
+        HttpRequest request = request(method, parseUrl(url), headers, body);
+        HttpClient client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         try {
-            return result(task.get(timeout.toNanos(), TimeUnit.NANOSECONDS));
+            // One timeout covers the name lookup, the handshake and the response. The response's body is not read.
+            return result(client.sendAsync(request, BodyHandlers.ofInputStream())
+                    .get(timeout.toNanos(), TimeUnit.NANOSECONDS));
         } catch (ExecutionException e) {
             return new Delivery.Failed(describe(e.getCause()), Duration.ZERO);
         } catch (TimeoutException e) {
             String reason = "the receiver did not respond within " + timeout.toSeconds() + " s";
             return new Delivery.Failed(reason, Duration.ZERO);
+        } finally {
+            client.shutdownNow();
         }
     }
 
-    private static Delivery result(NotifierRequest.Response response) {
-        int status = response.status();
+    /** @throws IllegalArgumentException if the value of a header is not printable ASCII */
+    private static HttpRequest request(String method, URI url, Map<String, String> headers, String body) {
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(url).header("User-Agent", "Skep").header("Accept", "*/*");
+        headers.forEach((name, value) -> {
+            // The client's own error would contain the value, which may be a secret.
+            if (!value.matches("\\p{Print}*")) {
+                throw new IllegalArgumentException("the header " + name + " is not printable ASCII");
+            }
+            request.setHeader(name, value);
+        });
+        return (method.equals("POST") ? request.POST(BodyPublishers.ofString(body)) : request).build();
+    }
+
+    private static Delivery result(HttpResponse<?> response) {
+        int status = response.statusCode();
         if (status / 100 == 2) {
             return new Delivery.Sent();
         }
@@ -115,7 +127,8 @@ public final class HttpSender {
         if (REJECTED.contains(status)) {
             return new Delivery.Rejected(reason);
         }
-        Duration retryAfter = parseRetryAfter(response.retryAfter(), Instant.now());
+        Duration retryAfter =
+                parseRetryAfter(response.headers().firstValue("Retry-After").orElse(""), Instant.now());
         return new Delivery.Failed(
                 reason, status == TOO_MANY_REQUESTS && retryAfter.isZero() ? RATE_LIMIT_PAUSE : retryAfter);
     }
@@ -135,14 +148,12 @@ public final class HttpSender {
 
     /** Does not use the exception's message, which may contain the host name or text from the receiver. */
     private static String describe(Throwable failure) {
-        if (failure instanceof UnknownHostException) {
-            return "cannot resolve the receiver's host name";
-        }
-        if (failure instanceof SSLException) {
-            return "the TLS connection failed; check the receiver's certificate";
-        }
-        return failure instanceof ConnectException
-                ? "cannot connect to the receiver"
-                : "the connection ended without a valid response";
+        return switch (failure) {
+            case ConnectException e
+            when e.getCause() instanceof UnresolvedAddressException -> "cannot resolve the receiver's host name";
+            case ConnectException _ -> "cannot connect to the receiver";
+            case SSLException _ -> "the TLS connection failed; check the receiver's certificate";
+            default -> "the connection ended without a valid response";
+        };
     }
 }

@@ -27,8 +27,10 @@ final class EachName {
         SwarmView view = swarm.view();
         return update(
                 swarm,
-                ifExists.select(names, name -> view.resources(type).stream()
-                        .anyMatch(resource -> resource.name().equals(name))),
+                ifExists.select(
+                        names,
+                        name -> view.resources(type).stream()
+                                .anyMatch(resource -> resource.name().equals(name))),
                 removal);
     }
 

@@ -64,8 +64,11 @@ public final class SwarmConditions implements ConditionSource {
         ServiceConditions services = new ServiceConditions(view, now, lostNodeIds, conditions);
         checkServices(view, now, services);
         new NodeConditions(view, lostNodeIds, conditions).check(nodes, services::stuckBecauseOf);
-        backups.conditions(view, now, (volume, found) -> view.backup(volume)
-                        .flatMap(backup -> BackupConditions.check(backup, now, found)))
+        backups.conditions(
+                        view,
+                        now,
+                        (volume, found) ->
+                                view.backup(volume).flatMap(backup -> BackupConditions.check(backup, now, found)))
                 .forEach(conditions::add);
         stacks.conditions(view, now, (stack, found) -> {
                     ReleaseConditions.check(view.releases(stack)).ifPresent(found);
@@ -92,9 +95,10 @@ public final class SwarmConditions implements ConditionSource {
     /** Any node affects the global services. The tasks on a lost or drained node may stay unchanged. */
     private static List<String> affectedServices(SwarmChanges changes) {
         SwarmView view = changes.view();
-        boolean mayLoseTasks = changes.nodeIds().stream().anyMatch(id -> view.node(id)
-                .filter(node -> !node.down() && !node.drained())
-                .isEmpty());
+        boolean mayLoseTasks = changes.nodeIds().stream()
+                .anyMatch(id -> view.node(id)
+                        .filter(node -> !node.down() && !node.drained())
+                        .isEmpty());
         Stream<ServiceInfo> ofNodes = mayLoseTasks
                 ? view.services().stream()
                 : changes.nodeIds().isEmpty() ? Stream.empty() : view.servicesBy(GLOBAL).stream();

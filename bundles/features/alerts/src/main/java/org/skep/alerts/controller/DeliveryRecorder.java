@@ -32,26 +32,28 @@ record DeliveryRecorder(Swarm swarm, Notifier notifier, DeliveryOrder order, Out
     private static final Duration OVERTAKEN_TIMEOUT = Duration.ofHours(1);
 
     void store(Delivery result) throws InterruptedException {
-        if (result instanceof Delivery.Failed failed) {
-            fail(failed.reason(), min(failed.retryAfter(), DeliveryOrder.MAX_WAIT), /* rejected= */ false);
-        } else if (result instanceof Delivery.Rejected rejected) {
-            fail(rejected.reason(), Duration.ZERO, /* rejected= */ true);
-        } else if (result instanceof Delivery.Gone gone) {
-            LOG.warn("Disabling notifier {}: {}", notifier.name(), gone.reason());
-            swarm.update(tx -> {
-                // The notifier may have been removed or replaced during the attempt.
-                if (tx.get(Notifier.TYPE, notifier.name()).equals(Optional.of(notifier))) {
-                    tx.put(Notifier.TYPE, notifier.name(), notifier.disabled(gone.reason()));
-                }
-            });
-        } else {
-            order.accepted();
-            swarm.update(tx -> {
-                tx.delete(OutboxEntry.TYPE, entry.name());
-                if (overtaking) {
-                    markOlderEntries(tx);
-                }
-            });
+        switch (result) {
+            case Delivery.Failed failed ->
+                fail(failed.reason(), min(failed.retryAfter(), DeliveryOrder.MAX_WAIT), /* rejected= */ false);
+            case Delivery.Rejected rejected -> fail(rejected.reason(), Duration.ZERO, /* rejected= */ true);
+            case Delivery.Gone gone -> {
+                LOG.warn("Disabling notifier {}: {}", notifier.name(), gone.reason());
+                swarm.update(tx -> {
+                    // The notifier may have been removed or replaced during the attempt.
+                    if (tx.get(Notifier.TYPE, notifier.name()).equals(Optional.of(notifier))) {
+                        tx.put(Notifier.TYPE, notifier.name(), notifier.disabled(gone.reason()));
+                    }
+                });
+            }
+            case Delivery.Sent _ -> {
+                order.accepted();
+                swarm.update(tx -> {
+                    tx.delete(OutboxEntry.TYPE, entry.name());
+                    if (overtaking) {
+                        markOlderEntries(tx);
+                    }
+                });
+            }
         }
     }
 

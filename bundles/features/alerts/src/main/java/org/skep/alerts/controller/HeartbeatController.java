@@ -70,14 +70,11 @@ public final class HeartbeatController implements Controller {
             return;
         }
         lastResult = result;
-        if (result instanceof Delivery.Failed failed) {
-            LOG.warn("Cannot send the heartbeat: {}", failed.reason());
-        } else if (result instanceof Delivery.Rejected rejected) {
-            LOG.warn("Cannot send the heartbeat: {}", rejected.reason());
-        } else if (result instanceof Delivery.Gone gone) {
-            LOG.warn("Cannot send the heartbeat: {}", gone.reason());
-        } else {
-            LOG.info("The heartbeat is sent again");
+        switch (result) {
+            case Delivery.Failed failed -> LOG.warn("Cannot send the heartbeat: {}", failed.reason());
+            case Delivery.Rejected rejected -> LOG.warn("Cannot send the heartbeat: {}", rejected.reason());
+            case Delivery.Gone gone -> LOG.warn("Cannot send the heartbeat: {}", gone.reason());
+            case Delivery.Sent _ -> LOG.info("The heartbeat is sent again");
         }
     }
 }

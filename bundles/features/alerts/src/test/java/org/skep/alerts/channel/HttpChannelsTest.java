@@ -55,7 +55,7 @@ class HttpChannelsTest {
         channel.validate(receiver.url(), key);
         assertThat(channel.send(receiver.url(), key, notification)).isEqualTo(new Delivery.Sent());
         List<Receiver.Request> requests = receiver.requests();
-        return requests.get(requests.size() - 1);
+        return requests.getLast();
     }
 
     @Test

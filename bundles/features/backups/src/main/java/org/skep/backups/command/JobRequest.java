@@ -50,12 +50,17 @@ record JobRequest(Swarm swarm, ManagerStore store, BackupJob job, DetachOption d
         // This manager's copy has the run after this call, and remains readable during an election.
         swarm.view();
         ProgressLines progress = new ProgressLines(session);
-        timeout.await("the " + job, "backup status", () -> WaitLoop.every(POLL_INTERVAL, () -> swarm.localView()
-                        .get(BackupJob.RUN, job.key())
-                        .filter(run -> run.id().equals(id)))
-                .progress(run -> run.ifPresent(active -> progress.show("", active.step())))
-                .detachedMessage("The " + job + " continues. \"backup status\" shows the result.")
-                .until(Optional::isEmpty));
+        timeout.await(
+                "the " + job,
+                "backup status",
+                () -> WaitLoop.every(
+                                POLL_INTERVAL,
+                                () -> swarm.localView()
+                                        .get(BackupJob.RUN, job.key())
+                                        .filter(run -> run.id().equals(id)))
+                        .progress(run -> run.ifPresent(active -> progress.show("", active.step())))
+                        .detachedMessage("The " + job + " continues. \"backup status\" shows the result.")
+                        .until(Optional::isEmpty));
         BackupJob.Result result = swarm.localView()
                 .get(BackupJob.RESULT, job.key())
                 .filter(last -> last.runId().equals(id))

@@ -183,9 +183,10 @@ public final class StackRestore implements ShellCommand, Validatable {
         }
         // This manager's copy has the change after this call.
         swarm.view();
-        timeout.await("the restore of stack " + stack, "stack ps " + stack, () -> new RestoreWaiter(
-                        swarm, store, stack, progress, poller)
-                .await(volumes));
+        timeout.await(
+                "the restore of stack " + stack,
+                "stack ps " + stack,
+                () -> new RestoreWaiter(swarm, store, stack, progress, poller).await(volumes));
         changes.stream().filter(StackChange::hasAfter).forEach(this::requireInEffect);
         return Outcome.text("Stack " + stack + " is restored to " + backup);
     }

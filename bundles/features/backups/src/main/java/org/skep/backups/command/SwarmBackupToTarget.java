@@ -92,9 +92,12 @@ public final class SwarmBackupToTarget implements TargetBackups {
                         "ID",
                         "ID",
                         backup -> options.noTrunc() ? backup.getId() : DeletionRules.shortId(backup.getId())),
-                Column.of("FINISHED", "Time", backup -> Times.instant(backup.getTime())
-                        .truncatedTo(ChronoUnit.SECONDS)
-                        .toString()),
+                Column.of(
+                        "FINISHED",
+                        "Time",
+                        backup -> Times.instant(backup.getTime())
+                                .truncatedTo(ChronoUnit.SECONDS)
+                                .toString()),
                 Column.of("SWARM", "Swarm", VolumeSnapshot::getSeries),
                 Column.of("PROBLEM", "Problem", SwarmBackupToTarget::problem));
         return Outcome.table(columns, backups, options);

@@ -84,9 +84,17 @@ public final class SwarmRestoreFromTarget implements TargetRestores {
         if (request.dryRun() || options.detach()) {
             return Outcome.done();
         }
-        options.timeout().await("the restore", "service ls", () -> new RestoreWaiter(
-                        swarm, store, StackMembers.ANY_STACK, new ProgressLines(session), Poller.REAL_TIME)
-                .await(PendingVolume.all(store.localView())));
+        options.timeout()
+                .await(
+                        "the restore",
+                        "service ls",
+                        () -> new RestoreWaiter(
+                                        swarm,
+                                        store,
+                                        StackMembers.ANY_STACK,
+                                        new ProgressLines(session),
+                                        Poller.REAL_TIME)
+                                .await(PendingVolume.all(store.localView())));
         return Outcome.text(
                 options.rehearse()
                         ? "The rehearsal is running. To end it, run \"swarm leave --force\" on its nodes, and delete their volumes."

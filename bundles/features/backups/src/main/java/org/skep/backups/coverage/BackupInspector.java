@@ -127,8 +127,13 @@ public final class BackupInspector {
                         .setReference(volume.getId())
                         .setSelection(SnapshotSelection.newBuilder().setTarget(target))
                         .build();
-                checkSnapshot(last.getSnapshotId(), target, () -> control.leader()
-                        .list(leader -> leader.listVolumeSnapshots(request), VolumeSnapshotList::getSnapshotsList));
+                checkSnapshot(
+                        last.getSnapshotId(),
+                        target,
+                        () -> control.leader()
+                                .list(
+                                        leader -> leader.listVolumeSnapshots(request),
+                                        VolumeSnapshotList::getSnapshotsList));
             }
         }
 

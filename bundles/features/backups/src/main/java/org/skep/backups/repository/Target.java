@@ -81,7 +81,7 @@ public class Target {
                 return candidate;
             }
         }
-        return candidates.get(candidates.size() - 1);
+        return candidates.getLast();
     }
 
     public boolean acceptsPassword() throws InterruptedException {
@@ -214,7 +214,7 @@ public class Target {
                                     : " has several backups that match " + prefix),
                     "choose a backup with --backup; \"backup ls\" shows the backups");
         }
-        return matches.get(matches.size() - 1);
+        return matches.getLast();
     }
 
     /** Downloads some paths of a backup, and returns the directory that contains them. */

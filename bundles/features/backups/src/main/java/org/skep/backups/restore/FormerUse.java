@@ -28,10 +28,10 @@ record FormerUse(List<String> services, String nameConstraint) {
                         .sorted()
                         .toList(),
                 tasks.stream()
-                        .flatMap(
-                                task -> VolumeUse.mounts(task.getSpec()).stream()
-                                        .filter(mount -> use.name(task, mount).equals(Optional.of(Names.of(volume))))
-                                        .flatMap(mount -> saved
+                        .flatMap(task -> VolumeUse.mounts(task.getSpec()).stream()
+                                .filter(mount -> use.name(task, mount).equals(Optional.of(Names.of(volume))))
+                                .flatMap(
+                                        mount -> saved
                                                 .nodes()
                                                 .get(task.getNodeId())
                                                 .flatMap(node -> nameConstraint(mount, node))

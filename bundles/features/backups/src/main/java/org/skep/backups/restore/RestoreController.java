@@ -101,9 +101,11 @@ public final class RestoreController implements Controller {
                     pending.setObstacle(placement.obstacle());
                     // The node has no other data, so whatever a later attempt finds there is from an interrupted
                     // attempt.
-                    placement.node().ifPresent(node -> pending.getSelectionBuilder()
-                            .setNode(node.getId())
-                            .setOverwrite(true));
+                    placement
+                            .node()
+                            .ifPresent(node -> pending.getSelectionBuilder()
+                                    .setNode(node.getId())
+                                    .setOverwrite(true));
                 });
             }
         }

@@ -227,10 +227,11 @@ public record RestoredState(BackupContent backup) {
 
     private void awaitData(Volume volume, String target, Volume.Builder changed) {
         FormerUse use = FormerUse.of(volume, backup.objects());
-        pendingRestore(volume, target).ifPresent(pending -> changed.setPendingRestore(
-                        pending.toBuilder().setNameConstraint(use.nameConstraint()))
-                .clearRestoredFor()
-                .addAllRestoredFor(use.services()));
+        pendingRestore(volume, target)
+                .ifPresent(pending -> changed.setPendingRestore(
+                                pending.toBuilder().setNameConstraint(use.nameConstraint()))
+                        .clearRestoredFor()
+                        .addAllRestoredFor(use.services()));
     }
 
     private Optional<PendingRestore> pendingRestore(Volume volume, String target) {

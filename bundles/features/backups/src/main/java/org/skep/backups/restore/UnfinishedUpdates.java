@@ -63,10 +63,11 @@ public final class UnfinishedUpdates {
                                 rolledBack.get(object.getService().getId()))
                         .map(service -> object.toBuilder().setService(service).build())
                         .orElse(object));
-        Stream<ObjectChange> revisions = rolledBack.values().stream().map(service -> ObjectChange.newBuilder()
-                .setAction(ChangeAction.CHANGE_ACTION_CREATE)
-                .setRevision(revisionOf(service))
-                .build());
+        Stream<ObjectChange> revisions = rolledBack.values().stream()
+                .map(service -> ObjectChange.newBuilder()
+                        .setAction(ChangeAction.CHANGE_ACTION_CREATE)
+                        .setRevision(revisionOf(service))
+                        .build());
         return new BackupContent(backup.id(), backup.withObjects(Stream.concat(objects, revisions)));
     }
 
@@ -115,7 +116,7 @@ public final class UnfinishedUpdates {
         return saved.tasks().ofService(service.getId()).stream()
                 .filter(task -> task.getDesiredState() == TaskState.RUNNING
                         && task.getStatus().getState() == TaskState.RUNNING)
-                .min(Comparator.comparing(task -> task.getSpecVersion().getIndex()))
+                .min(Comparator.comparingLong(task -> task.getSpecVersion().getIndex()))
                 .flatMap(oldest -> Revisions.of(saved, service.getId()).stream()
                         .map(Revision::getSpec)
                         .filter(spec -> !Outdated.test(

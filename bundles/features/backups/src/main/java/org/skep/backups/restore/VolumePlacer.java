@@ -74,8 +74,10 @@ public final class VolumePlacer {
         List<Placement> placements = new ArrayList<>();
         for (VolumeGroup group : groups) {
             Placement placement = choose(group, reports);
-            placement.node().ifPresent(node -> group.volumes()
-                    .forEach(volume -> volumesOn(node.getId()).add(volume.volume())));
+            placement
+                    .node()
+                    .ifPresent(node -> group.volumes()
+                            .forEach(volume -> volumesOn(node.getId()).add(volume.volume())));
             placements.add(placement);
         }
         return placements;
@@ -115,7 +117,7 @@ public final class VolumePlacer {
                 .filter(group::allows)
                 .sorted(Comparator.comparing((Node node) ->
                                 !node.getDescription().getHostname().equals(group.formerHostname()))
-                        .thenComparing(node -> volumesOn(node.getId()).size())
+                        .thenComparingInt(node -> volumesOn(node.getId()).size())
                         .thenComparing(Node::getId))
                 .toList();
         List<Node> preferred =

@@ -64,9 +64,11 @@ class StackRestoreTest {
 
     private String restore(String... arguments) {
         FakeLeader leader = new FakeLeader()
-                .on(ControlGrpc.getRestoreObjectsMethod(), request -> StackChangeList.newBuilder()
-                        .addAllChanges(swarm.backups.restore(request))
-                        .build());
+                .on(
+                        ControlGrpc.getRestoreObjectsMethod(),
+                        request -> StackChangeList.newBuilder()
+                                .addAllChanges(swarm.backups.restore(request))
+                                .build());
         Control control = new StubControl(leader) {
             @Override
             public Backups backups() {

@@ -53,9 +53,12 @@ public final class SimulatedTarget extends Target {
                 .on(
                         ControlGrpc.getForgetVolumeSnapshotsMethod(),
                         call -> swarm.volumeBackups.forget(call.getReference(), call.getDeletion()))
-                .on(ControlGrpc.getListVolumeSnapshotsMethod(), call -> VolumeSnapshotList.newBuilder()
-                        .addAllSnapshots(swarm.volumeBackups.snapshots(call.getReference(), call.getSelection()))
-                        .build()));
+                .on(
+                        ControlGrpc.getListVolumeSnapshotsMethod(),
+                        call -> VolumeSnapshotList.newBuilder()
+                                .addAllSnapshots(
+                                        swarm.volumeBackups.snapshots(call.getReference(), call.getSelection()))
+                                .build()));
     }
 
     /** Runs {@code swarm backup}, and returns the ID of the backup. */

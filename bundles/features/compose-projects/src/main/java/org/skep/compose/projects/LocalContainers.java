@@ -28,7 +28,7 @@ public record LocalContainers(ProjectServices projectServices, List<NodeContaine
                 .flatMap(service -> projectServices.control().tasks().ofService(service.getId()).stream())
                 .filter(task -> TaskStatuses.isLive(task) && !containerId(task).isEmpty())
                 .sorted(Comparator.comparing((Task task) -> projectServices.name(task))
-                        .thenComparing(Task::getSlot))
+                        .thenComparingLong(Task::getSlot))
                 .toList();
         tasks.stream()
                 .filter(task -> !task.getNodeId().equals(localNodeId))

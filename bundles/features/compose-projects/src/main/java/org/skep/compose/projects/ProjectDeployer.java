@@ -125,8 +125,11 @@ public record ProjectDeployer(
     List<StackChange> deploy(String name, StackSpec spec, boolean prune) throws InterruptedException {
         List<DeployListener> listeners =
                 features.find(DeployListener.class).stream().toList();
-        List<StackChange> changes =
-                DeployListener.around(listeners, spec.getServicesList(), session, () -> control.stacks()
+        List<StackChange> changes = DeployListener.around(
+                listeners,
+                spec.getServicesList(),
+                session,
+                () -> control.stacks()
                         .deploy(
                                 name,
                                 spec.toBuilder().setKeepFailedTasks(true).build(),

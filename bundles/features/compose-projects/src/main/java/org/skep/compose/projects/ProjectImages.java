@@ -70,13 +70,12 @@ public record ProjectImages(ProjectEngine engine, Features features) {
                         "image " + image(service) + " of service " + entry.getKey() + " is not on this node",
                         "run \"compose pull\" or \"compose build\" first");
             }
-            boolean shouldPull =
-                    switch (policy) {
-                        case ALWAYS -> true;
-                        case MISSING -> !present;
-                        case BUILD -> !present && !canBuild;
-                        case NEVER -> false;
-                    };
+            boolean shouldPull = switch (policy) {
+                case ALWAYS -> true;
+                case MISSING -> !present;
+                case BUILD -> !present && !canBuild;
+                case NEVER -> false;
+            };
             if (shouldPull && service.imageNamed() && attemptedPulls.add(image(service))) {
                 present |= tryPull(entry.getKey(), service, canBuild);
             }

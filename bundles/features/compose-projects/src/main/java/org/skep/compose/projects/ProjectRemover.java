@@ -82,9 +82,12 @@ public record ProjectRemover(ComposeProjects projects, String project, Optional<
                 .filter(service -> !orphans.contains(service))
                 .forEach(service -> session.err()
                         .println("Keeping service " + Names.of(service) + ", whose profile is not active"));
-        volumes.get(false).forEach(volume -> session.err()
-                .println("Keeping volume " + Names.of(volume)
-                        + ", which no selected service of the Compose files mounts, or another service mounts"));
+        volumes.get(false)
+                .forEach(
+                        volume -> session.err()
+                                .println(
+                                        "Keeping volume " + Names.of(volume)
+                                                + ", which no selected service of the Compose files mounts, or another service mounts"));
         session.err().flush();
         new ServiceWaiter(control(), projects.clock(), Optional.empty()).awaitRemoved(changes, session);
         if (options.volumes()) {

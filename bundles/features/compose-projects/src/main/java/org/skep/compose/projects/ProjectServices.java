@@ -178,7 +178,7 @@ public record ProjectServices(Control control, String project, Optional<Project>
         for (Service service : control.services().list()) {
             if (ProjectOwnership.isOwnedBy(service, self)) {
                 String name = service.getSpec().getAnnotations().getLabelsOrDefault(Stacks.LABEL, "");
-                projects.computeIfAbsent(name, unused -> new ArrayList<>())
+                projects.computeIfAbsent(name, _ -> new ArrayList<>())
                         .addAll(newestTasks(tasksByService.getOrDefault(service.getId(), List.of())));
             }
         }

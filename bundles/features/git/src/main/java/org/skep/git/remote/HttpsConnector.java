@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Proxy;
 import java.net.Socket;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLConnection;
 import java.net.URLStreamHandler;
@@ -105,7 +106,7 @@ final class HttpsConnector implements Connector, HttpConnectionFactory {
     @Override
     public HttpConnection create(URL url, Proxy proxy) throws IOException {
         // JGit would send the token to the target of a redirect.
-        if (!server(url).equals(server(new URL(remote.location().url())))) {
+        if (!server(url).equals(server(URI.create(remote.location().url()).toURL()))) {
             throw SkepException.user(
                     "GIT_FAILED", "the server redirects to " + server(url), "use the repository's new URL");
         }
@@ -114,7 +115,7 @@ final class HttpsConnector implements Connector, HttpConnectionFactory {
         connection.setSSLSocketFactory(socketFactory);
         connection.setConnectTimeout((int) idleTimeout.toMillis());
         connection.setReadTimeout((int) idleTimeout.toMillis());
-        return new LimitedConnection(new URL(null, url.toString(), new URLStreamHandler() {
+        return new LimitedConnection(URL.of(URI.create(url.toString()), new URLStreamHandler() {
             @Override
             protected URLConnection openConnection(URL ignored) {
                 return connection;

@@ -141,7 +141,7 @@ final class RemoteHead implements Repositories.Head {
         if (limit.isSizeExceeded() || causes.stream().anyMatch(TooLargeObjectInPackException.class::isInstance)) {
             return TreeArchiver.tooLarge(remote.maxBytes());
         }
-        Throwable root = causes.get(causes.size() - 1);
+        Throwable root = causes.getLast();
         if (causes.stream().anyMatch(CertificateException.class::isInstance)) {
             return failed(
                     "the server's certificate is not trusted: " + root.getMessage(),

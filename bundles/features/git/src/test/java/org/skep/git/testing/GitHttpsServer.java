@@ -132,8 +132,9 @@ public final class GitHttpsServer implements AutoCloseable {
         }
         byte[] response = backend.getInputStream().readAllBytes();
         String head = new String(response, StandardCharsets.ISO_8859_1).split("\r\n\r\n", 2)[0];
-        head.lines().map(line -> line.split(": ", 2)).forEach(header -> exchange.getResponseHeaders()
-                .add(header[0], header[1]));
+        head.lines()
+                .map(line -> line.split(": ", 2))
+                .forEach(header -> exchange.getResponseHeaders().add(header[0], header[1]));
         String status = Objects.toString(exchange.getResponseHeaders().getFirst("Status"), "200");
         exchange.sendResponseHeaders(Integer.parseInt(status.substring(0, 3)), 0);
         exchange.getResponseBody().write(response, head.length() + 4, response.length - head.length() - 4);

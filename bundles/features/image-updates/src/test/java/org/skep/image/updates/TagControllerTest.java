@@ -132,8 +132,9 @@ class TagControllerTest {
 
         publish(SECOND);
         assertThat(image()).endsWith(FIRST);
-        assertThat(conditions()).singleElement().satisfies(alert -> assertThat(alert.summary())
-                .contains(SECOND));
+        assertThat(conditions())
+                .singleElement()
+                .satisfies(alert -> assertThat(alert.summary()).contains(SECOND));
 
         swarm.removeService("web");
         assertThat(swarm.view().resources(TagState.TYPE)).isEmpty();

@@ -107,7 +107,7 @@ public final class CatalogBackups implements ImageBackups {
         for (SwarmImageName image : Set.copyOf(missingImages(backup, services))) {
             List<StoredManifest> manifests = manifests(backup, image);
             for (StoredManifest manifest : manifests) {
-                boolean isImage = manifest.equals(manifests.get(manifests.size() - 1));
+                boolean isImage = manifest.equals(manifests.getLast());
                 push(manifest, isImage ? image.reference() : manifest.digest(), blobs);
             }
         }

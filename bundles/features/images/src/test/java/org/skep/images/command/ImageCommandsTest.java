@@ -119,8 +119,10 @@ class ImageCommandsTest {
     @Test
     void loginEndsWhenItsUserLosesTheRoleOrIsRemoved() throws InterruptedException {
         Map<String, Role> roles = new HashMap<>(Map.of("ann", Role.ADMIN));
-        Principal ann = new Principal("ann", () -> Optional.ofNullable(roles.get("ann"))
-                .orElseThrow(() -> SkepException.user("USER_REMOVED", "the key was removed", "")));
+        Principal ann = new Principal(
+                "ann",
+                () -> Optional.ofNullable(roles.get("ann"))
+                        .orElseThrow(() -> SkepException.user("USER_REMOVED", "the key was removed", "")));
 
         String login = ann.<String, RuntimeException>run(() -> printed(new ImageCredentials(images)));
 

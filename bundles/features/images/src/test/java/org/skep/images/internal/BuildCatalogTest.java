@@ -78,7 +78,7 @@ class BuildCatalogTest extends ImageStoreFixture {
         builds.reserve(Set.of("abandoned"));
         push("abandoned", bytes("one"));
         push("other", bytes("one"));
-        try (SwarmBuilds.Reservation ignored = builds.reserve(Set.of("web"))) {
+        try (SwarmBuilds.Reservation _ = builds.reserve(Set.of("web"))) {
             push("web", bytes("one"));
             assertThat(pruneAll()).containsExactly("other");
         }

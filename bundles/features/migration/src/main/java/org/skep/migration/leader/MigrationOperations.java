@@ -63,9 +63,11 @@ public final class MigrationOperations implements ControlMethods {
     @Override
     public void register(MethodBindings api) {
         api.addUnary(ControlGrpc.getGetMigrationMethod(), call -> journal());
-        api.addUnary(ControlGrpc.getWriteMigrationMethod(), call -> MigrationProblems.newBuilder()
-                .addAllProblems(write(call))
-                .build());
+        api.addUnary(
+                ControlGrpc.getWriteMigrationMethod(),
+                call -> MigrationProblems.newBuilder()
+                        .addAllProblems(write(call))
+                        .build());
         api.addList(
                 ControlGrpc.getQueryEnginesMethod(),
                 call -> query(call.getKind(), call.getNodeIdsList()),

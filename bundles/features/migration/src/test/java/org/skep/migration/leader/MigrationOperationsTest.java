@@ -245,9 +245,11 @@ class MigrationOperationsTest {
         assertThat(new SourceGroup(view)
                         .findNode(VolumeUse.sampleTask(
                                 view.services().named("db1").orElseThrow(), 1)))
-                .isInstanceOfSatisfying(DataNode.Recorded.class, recorded -> assertThat(recorded.locations())
-                        .extracting(VolumeLocation::getNodeId)
-                        .containsExactly("b"));
+                .isInstanceOfSatisfying(
+                        DataNode.Recorded.class,
+                        recorded -> assertThat(recorded.locations())
+                                .extracting(VolumeLocation::getNodeId)
+                                .containsExactly("b"));
     }
 
     @Test

@@ -139,7 +139,9 @@ public final class BackupReconciler implements Reconciler {
                         run,
                         isRepeatable(run) && !run.getCancelRequested()
                                 ? BackupRuns.change(
-                                        volume, run.getId(), queued -> queued.setState(VolumeBackupRun.State.QUEUED)
+                                        volume,
+                                        run.getId(),
+                                        queued -> queued.setState(VolumeBackupRun.State.QUEUED)
                                                 .clearStep()
                                                 .clearPause()
                                                 .clearWarnings())

@@ -75,20 +75,23 @@ final class BackupRuns {
     }
 
     static Volume succeed(Volume volume, String runId, Instant now) {
-        return change(withRetry(volume, runId, false, now), runId, run -> run.setState(VolumeBackupRun.State.SUCCEEDED)
-                .clearStep()
-                .setFinishedAt(Times.timestamp(now)));
+        return change(
+                withRetry(volume, runId, false, now),
+                runId,
+                run -> run.setState(VolumeBackupRun.State.SUCCEEDED).clearStep().setFinishedAt(Times.timestamp(now)));
     }
 
     static Volume fail(Volume volume, String runId, SkepException cause, Instant now) {
-        return change(withRetry(volume, runId, !cause.code().equals(CANCELLED), now), runId, run -> run.setState(
-                        VolumeBackupRun.State.FAILED)
-                .clearStep()
-                .setFinishedAt(Times.timestamp(now))
-                .setProblem(BackupProblem.newBuilder()
-                        .setCode(cause.code())
-                        .setMessage(cause.getMessage())
-                        .setHint(cause.hint())));
+        return change(
+                withRetry(volume, runId, !cause.code().equals(CANCELLED), now),
+                runId,
+                run -> run.setState(VolumeBackupRun.State.FAILED)
+                        .clearStep()
+                        .setFinishedAt(Times.timestamp(now))
+                        .setProblem(BackupProblem.newBuilder()
+                                .setCode(cause.code())
+                                .setMessage(cause.getMessage())
+                                .setHint(cause.hint())));
     }
 
     /** Sets the next run at the end of a scheduled backup. Repeating a backup that has stopped tasks would be an outage. */

@@ -48,9 +48,10 @@ public record BackupTargetOperations(ManagerStore store) implements ControlMetho
 
     @Override
     public void register(MethodBindings api) {
-        api.addList(ControlGrpc.getListBackupTargetsMethod(), call -> list(), part -> BackupTargetList.newBuilder()
-                .addAllTargets(part)
-                .build());
+        api.addList(
+                ControlGrpc.getListBackupTargetsMethod(),
+                call -> list(),
+                part -> BackupTargetList.newBuilder().addAllTargets(part).build());
         api.addAction(ControlGrpc.getCreateBackupTargetMethod(), this::create);
         api.addUnary(ControlGrpc.getUpdateBackupTargetMethod(), this::update);
         api.addAction(ControlGrpc.getRemoveBackupTargetMethod(), call -> remove(call.getName(), call.getForce()));

@@ -134,9 +134,10 @@ record FailoverRules(View view, List<SwarmBackupSchedules> swarmSchedules) {
                                         ? "wait for the next backup, or run \"volume backup\""
                                         : "give these volumes the same schedule and backup mode, and wait for the next backup, or run \"swarm backup\" with the schedule's target"));
         // The group has a common moment only as often as its rarest schedule is due.
-        if (group.volumes().stream().allMatch(volume -> schedules()
-                .all(volume)
-                .anyMatch(schedule -> failedAt.isAfter(expiry(plan.time(), schedule))))) {
+        if (group.volumes().stream()
+                .allMatch(volume -> schedules()
+                        .all(volume)
+                        .anyMatch(schedule -> failedAt.isAfter(expiry(plan.time(), schedule))))) {
             throw obstacle(
                     "the newest consistent snapshot, of " + plan.time().truncatedTo(ChronoUnit.SECONDS)
                             + ", is older than two intervals of the schedule",
@@ -170,9 +171,10 @@ record FailoverRules(View view, List<SwarmBackupSchedules> swarmSchedules) {
 
     private Map<String, RecoveryPoint> pointsOfRun(Group group, String runId) {
         Map<String, RecoveryPoint> found = new HashMap<>();
-        group.volumes().forEach(volume -> points(volume)
-                .filter(point -> point.getRunId().equals(runId))
-                .forEach(point -> found.put(volume.getId(), point)));
+        group.volumes()
+                .forEach(volume -> points(volume)
+                        .filter(point -> point.getRunId().equals(runId))
+                        .forEach(point -> found.put(volume.getId(), point)));
         return found;
     }
 

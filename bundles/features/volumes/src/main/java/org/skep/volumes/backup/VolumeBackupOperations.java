@@ -222,8 +222,9 @@ public final class VolumeBackupOperations implements ControlMethods {
         View view = store.view();
         if (!requested.equals(SnapshotSelection.getDefaultInstance())) {
             // The caller decides which node receives which credentials.
-            CallAuthorization.current().ifPresent(call -> call.check(view)
-                    .require(Permission.MANAGE_VOLUMES, () -> "choosing the target or the node"));
+            CallAuthorization.current()
+                    .ifPresent(call -> call.check(view)
+                            .require(Permission.MANAGE_VOLUMES, () -> "choosing the target or the node"));
         }
         Volume volume = ReferenceResolver.volume(view, reference);
         SnapshotSelection.Builder selection = withDefaults(view, volume, requested);

@@ -33,8 +33,10 @@ record VolumeRun(RunGroup group, String volumeId, String name, VolumeBackupRun r
 
     /** Returns the run as it is now, unless the run has ended. */
     Optional<VolumeBackupRun> stored() {
-        return view().volumes().get(volumeId).flatMap(BackupRuns::active).filter(active -> active.getId()
-                .equals(run.getId()));
+        return view().volumes()
+                .get(volumeId)
+                .flatMap(BackupRuns::active)
+                .filter(active -> active.getId().equals(run.getId()));
     }
 
     void checkNotEnded() {
@@ -65,9 +67,12 @@ record VolumeRun(RunGroup group, String volumeId, String name, VolumeBackupRun r
     }
 
     Volume withSnapshot(Volume volume, VolumeBackupStepResult result) {
-        return BackupRuns.change(volume, run.getId(), changed -> changed.setSnapshotId(result.getSnapshotId())
-                .setSizeBytes(result.getSizeBytes())
-                .setSeries(result.getSeries()));
+        return BackupRuns.change(
+                volume,
+                run.getId(),
+                changed -> changed.setSnapshotId(result.getSnapshotId())
+                        .setSizeBytes(result.getSizeBytes())
+                        .setSeries(result.getSeries()));
     }
 
     void showStep(String step) throws InterruptedException {

@@ -49,10 +49,13 @@ public final class BackupTargetInspect implements ShellCommand {
     @Override
     public Outcome run(Session session) {
         List<BackupTarget> targets = BackupTargetLs.targets(control);
-        return format.print(names, name -> targets.stream()
-                .filter(target -> target.getName().equals(name))
-                .findFirst()
-                .map(VolumeBackupTree::of)
-                .orElseThrow(() -> SkepException.state(ErrorCodes.NOT_FOUND, "no such backup target: " + name, "")));
+        return format.print(
+                names,
+                name -> targets.stream()
+                        .filter(target -> target.getName().equals(name))
+                        .findFirst()
+                        .map(VolumeBackupTree::of)
+                        .orElseThrow(
+                                () -> SkepException.state(ErrorCodes.NOT_FOUND, "no such backup target: " + name, "")));
     }
 }

@@ -59,10 +59,13 @@ public final class BackupTargetRm implements ShellCommand {
     public Outcome run(Session session) {
         List<String> selected = ifExists.select(
                 names, name -> BackupTargetCreate.find(control, name).isPresent());
-        return new ObjectRemover(force).removeEach(selected, name -> control.leader()
-                .call(leader -> leader.removeBackupTarget(RemoveBackupTargetRequest.newBuilder()
-                        .setName(name)
-                        .setForce(force)
-                        .build())));
+        return new ObjectRemover(force)
+                .removeEach(
+                        selected,
+                        name -> control.leader()
+                                .call(leader -> leader.removeBackupTarget(RemoveBackupTargetRequest.newBuilder()
+                                        .setName(name)
+                                        .setForce(force)
+                                        .build())));
     }
 }

@@ -83,8 +83,10 @@ public final class VolumeMoveCommand implements ShellCommand {
         }
         List<String> names = group.stream().map(Names::of).toList();
         if (!detach.isSet()) {
-            timeout.await("the move of volume " + reference, "volume ls", () -> new VolumeMoveProgress(control, session)
-                    .await(group, node));
+            timeout.await(
+                    "the move of volume " + reference,
+                    "volume ls",
+                    () -> new VolumeMoveProgress(control, session).await(group, node));
         }
         return Outcome.text(String.join("\n", names));
     }

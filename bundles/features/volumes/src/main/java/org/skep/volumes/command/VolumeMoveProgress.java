@@ -46,10 +46,11 @@ record VolumeMoveProgress(Control control, Session session) {
                     "the data is still on " + String.join(", ", new VolumeSummary(volume).nodes()));
         }
         display.show(List.of(MoveProgressLine.of(names, volume.getMove())));
-        VolumeLocations.inState(volume, VolumeLocation.State.MOVED).forEach(location -> session.err()
-                .println("WARNING! Node " + VolumeLocations.nodeName(location) + " still has its old copy"
-                        + (location.getData().getExternal()
-                                ? ", because Skep did not create that engine volume."
-                                : ", which Skep deletes later.")));
+        VolumeLocations.inState(volume, VolumeLocation.State.MOVED)
+                .forEach(location -> session.err()
+                        .println("WARNING! Node " + VolumeLocations.nodeName(location) + " still has its old copy"
+                                + (location.getData().getExternal()
+                                        ? ", because Skep did not create that engine volume."
+                                        : ", which Skep deletes later.")));
     }
 }

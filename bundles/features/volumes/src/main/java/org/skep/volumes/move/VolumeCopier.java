@@ -65,7 +65,7 @@ record VolumeCopier(VolumeNodes nodes) {
 
     private void await(Node node, CompletableFuture<?> result, CompletableFuture<Void> failed, LongSupplier progress)
             throws InterruptedException {
-        CompletableFuture<Node> ended = CompletableFuture.anyOf(result, failed).thenApply(unused -> node);
+        CompletableFuture<Node> ended = CompletableFuture.anyOf(result, failed).thenApply(_ -> node);
         nodes.await(node, timeout -> NodeCall.await(Names.of(node), ended, timeout), progress);
     }
 

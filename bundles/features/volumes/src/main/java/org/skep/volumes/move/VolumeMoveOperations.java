@@ -70,9 +70,11 @@ public final class VolumeMoveOperations implements ControlMethods {
                             .toList())
                     .build();
         });
-        api.addUnary(ControlGrpc.getMoveVolumeMethod(), call -> VolumeList.newBuilder()
-                .addAllVolumes(move(call.getReference(), call.getNode()))
-                .build());
+        api.addUnary(
+                ControlGrpc.getMoveVolumeMethod(),
+                call -> VolumeList.newBuilder()
+                        .addAllVolumes(move(call.getReference(), call.getNode()))
+                        .build());
     }
 
     /** Queues a move, and returns the volumes that move. */

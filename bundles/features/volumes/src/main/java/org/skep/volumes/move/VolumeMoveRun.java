@@ -99,8 +99,9 @@ final class VolumeMoveRun {
         if (switched) {
             markKeptSource();
         }
-        lease.release(volume ->
-                withMove(volume, next -> next.setPhase(switched ? VolumeMove.Phase.COMPLETED : VolumeMove.Phase.FAILED)
+        lease.release(volume -> withMove(
+                volume,
+                next -> next.setPhase(switched ? VolumeMove.Phase.COMPLETED : VolumeMove.Phase.FAILED)
                         .setError(result)
                         .setFinishedAt(Times.timestamp(clock.instant()))));
         if (!switched) {
@@ -184,10 +185,12 @@ final class VolumeMoveRun {
                                 .map(Task::getServiceId)))
                 .distinct()
                 .toList();
-        lease.update(volume -> withMove(volume, next -> next.setPhase(VolumeMove.Phase.STOPPING_TASKS)
-                .setStoppedTasks(true)
-                .clearStoppedServiceIds()
-                .addAllStoppedServiceIds(serviceIds)));
+        lease.update(volume -> withMove(
+                volume,
+                next -> next.setPhase(VolumeMove.Phase.STOPPING_TASKS)
+                        .setStoppedTasks(true)
+                        .clearStoppedServiceIds()
+                        .addAllStoppedServiceIds(serviceIds)));
         lease.stopTasks();
         if (!disruptedBefore.containsAll(disruptedTaskIds())) {
             // A crash can lose a file's new modification time and keep its new content, which would hide the change.
@@ -341,7 +344,8 @@ final class VolumeMoveRun {
                                 .clearExternal()
                                 .build()));
         return withMove(
-                VolumeLease.withStoppedTasks(switched, false), next -> next.setPhase(VolumeMove.Phase.REMOVING_SOURCE)
+                VolumeLease.withStoppedTasks(switched, false),
+                next -> next.setPhase(VolumeMove.Phase.REMOVING_SOURCE)
                         .clearError()
                         .setTransferredBytes(transferred.get()));
     }

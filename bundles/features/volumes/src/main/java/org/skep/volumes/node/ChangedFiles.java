@@ -36,7 +36,7 @@ record ChangedFiles(Path root, FileTime since) {
     void updateContents(Path copyRoot) throws IOException {
         BlockCopier blocks = new BlockCopier();
         Files.walkFileTree(root, new SimpleFileVisitor<>() {
-            /** The directory above the current entry that may have been renamed. */
+            // The directory above the current entry that may have been renamed.
             private Optional<Path> renamed = Optional.empty();
 
             @Override

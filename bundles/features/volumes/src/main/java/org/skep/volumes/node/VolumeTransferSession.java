@@ -60,8 +60,7 @@ final class VolumeTransferSession implements MessageSink<ToNode> {
     CompletionStage<?> start(MessageSink<FromNode> responseStream) {
         responses = responseStream;
         blockingExecutor.execute(work);
-        return result.thenAccept(
-                last -> responses.take(message(last)).whenComplete((unused, failure) -> responses.end()));
+        return result.thenAccept(last -> responses.take(message(last)).whenComplete((_, failure) -> responses.end()));
     }
 
     private VolumeTransferOutput run() throws InterruptedException {

@@ -123,6 +123,7 @@ final class VolumeVerifier {
         return !running.isEmpty() || names != null && names.length > 0;
     }
 
+    @SuppressWarnings("InterruptedInCatchBlock") // the flag is set again after the second attempt
     private void remove(String name, boolean repeatLater) {
         try {
             if (driver.joinsNetworks()) {

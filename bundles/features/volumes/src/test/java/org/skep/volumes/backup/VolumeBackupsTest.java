@@ -335,12 +335,13 @@ class VolumeBackupsTest {
         Volume.Builder log = volume().toBuilder().setId("v2");
         log.getSpecBuilder().getAnnotationsBuilder().setName("log");
         ServiceSpec.Builder spec = ManagerFixture.spec("db").toBuilder();
-        List.of("data", "log").forEach(name -> spec.getTaskBuilder()
-                .getContainerBuilder()
-                .addMountsBuilder()
-                .setType(Mount.Type.VOLUME)
-                .setSource(name)
-                .setTarget("/" + name));
+        List.of("data", "log")
+                .forEach(name -> spec.getTaskBuilder()
+                        .getContainerBuilder()
+                        .addMountsBuilder()
+                        .setType(Mount.Type.VOLUME)
+                        .setSource(name)
+                        .setTarget("/" + name));
         manager.store.write(tx -> {
             tx.create(log.build());
             tx.create(Service.newBuilder().setId("s1").setSpec(spec).build());
@@ -775,12 +776,14 @@ class VolumeBackupsTest {
             default -> policy.getKeepBuilder().setLast(1);
         }
         givenWriter("shop", TaskState.RUNNING);
-        givenStackVolume(policy, volume -> volume.getBackupBuilder()
-                .addUsersBuilder()
-                .setSetting(setting)
-                .setName("ci")
-                .setId("removed")
-                .setRole(UserRole.USER_ROLE_OPERATOR));
+        givenStackVolume(
+                policy,
+                volume -> volume.getBackupBuilder()
+                        .addUsersBuilder()
+                        .setSetting(setting)
+                        .setName("ci")
+                        .setId("removed")
+                        .setRole(UserRole.USER_ROLE_OPERATOR));
         loops.settle();
         loops.advance(Duration.ofHours(1));
 

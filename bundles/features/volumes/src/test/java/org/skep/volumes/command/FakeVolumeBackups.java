@@ -60,9 +60,11 @@ public final class FakeVolumeBackups {
                 request -> finish(
                         request.getReference(), VolumeBackupRun.newBuilder().setForget(request.getDeletion())));
         leader.onChange(ControlGrpc.getCancelVolumeBackupMethod(), request -> cancelled.add(request.getReference()));
-        leader.on(ControlGrpc.getListVolumeSnapshotsMethod(), request -> VolumeSnapshotList.newBuilder()
-                .addSnapshots(VolumeSnapshot.newBuilder().setId(SNAPSHOT_ID))
-                .build());
+        leader.on(
+                ControlGrpc.getListVolumeSnapshotsMethod(),
+                request -> VolumeSnapshotList.newBuilder()
+                        .addSnapshots(VolumeSnapshot.newBuilder().setId(SNAPSHOT_ID))
+                        .build());
     }
 
     private VolumeBackupRun finish(String volume, VolumeBackupRun.Builder run) {

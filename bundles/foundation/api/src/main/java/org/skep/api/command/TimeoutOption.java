@@ -122,7 +122,7 @@ public final class TimeoutOption {
         private boolean expired;
 
         void start(Duration duration) {
-            var unused = expiry.completeOnTimeout(true, duration.toMillis(), TimeUnit.MILLISECONDS)
+            var _ = expiry.completeOnTimeout(true, duration.toMillis(), TimeUnit.MILLISECONDS)
                     .thenRun(this::expire);
         }
 

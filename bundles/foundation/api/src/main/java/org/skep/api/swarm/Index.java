@@ -50,9 +50,10 @@ public final class Index<T> {
             return ((Source<T>) source).by(this);
         }
         Map<String, List<T>> byKey = new TreeMap<>();
-        objects.forEach(
-                object -> keys(object).distinct().forEach(key -> byKey.computeIfAbsent(key, first -> new ArrayList<>())
-                        .add(object)));
+        objects.forEach(object -> keys(object)
+                .distinct()
+                .forEach(key ->
+                        byKey.computeIfAbsent(key, first -> new ArrayList<>()).add(object)));
         return new Indexed<>(byKey.keySet(), key -> byKey.getOrDefault(key, List.of()).stream());
     }
 }

@@ -33,7 +33,7 @@ public final class DriverTable<T> {
         List<Entry<T>> named =
                 entries.stream().filter(entry -> entry.name().equals(name)).toList();
         return named.stream().map(Entry::bundleId).distinct().count() == 1
-                ? Optional.of(named.get(named.size() - 1).driver())
+                ? Optional.of(named.getLast().driver())
                 : Optional.empty();
     }
 

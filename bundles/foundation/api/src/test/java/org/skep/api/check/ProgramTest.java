@@ -23,8 +23,9 @@ class ProgramTest {
     @Test
     void comparesVersionsAsNumbers() throws Exception {
         assertThat(check("echo restic 0.14.0 compiled with go1.9.8")).isEmpty();
-        assertThat(check("echo restic 0.9.6")).hasValueSatisfying(problem -> assertThat(problem)
-                .endsWith("has version 0.9.6, but 0.14.0 is required"));
+        assertThat(check("echo restic 0.9.6"))
+                .hasValueSatisfying(
+                        problem -> assertThat(problem).endsWith("has version 0.9.6, but 0.14.0 is required"));
         assertThat(check("exit 3"))
                 .hasValueSatisfying(problem -> assertThat(problem).endsWith("exits with status 3"));
         assertThat(Program.find("no-such-program")).isEmpty();

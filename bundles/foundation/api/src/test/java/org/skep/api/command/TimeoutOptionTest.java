@@ -23,10 +23,12 @@ class TimeoutOptionTest {
 
     private static void assertTimesOut(TimeoutOption.Action wait) {
         assertThatThrownBy(() -> timeout("1ms").await("service web", "service ps web", wait))
-                .isInstanceOfSatisfying(SkepException.class, e -> assertThat(e.line())
-                        .isEqualTo(
-                                "timed out after 1ms while waiting for service web; the operation continues in the background"
-                                        + " (use \"service ps web\" to check progress)"));
+                .isInstanceOfSatisfying(
+                        SkepException.class,
+                        e -> assertThat(e.line())
+                                .isEqualTo(
+                                        "timed out after 1ms while waiting for service web; the operation continues in the background"
+                                                + " (use \"service ps web\" to check progress)"));
         assertThat(Thread.interrupted())
                 .as("the next command of the session is interrupted")
                 .isFalse();
@@ -71,8 +73,10 @@ class TimeoutOptionTest {
     void abortedOperationNamesTheNextStep() {
         TimeoutOption.Query<String> blocks = () -> new LinkedBlockingQueue<String>().take();
         assertThatThrownBy(() -> timeout("1ms").callOrAbort("the hosts", "try again", blocks))
-                .isInstanceOfSatisfying(SkepException.class, e -> assertThat(e.line())
-                        .isEqualTo("timed out after 1ms while waiting for the hosts (try again)"));
+                .isInstanceOfSatisfying(
+                        SkepException.class,
+                        e -> assertThat(e.line())
+                                .isEqualTo("timed out after 1ms while waiting for the hosts (try again)"));
         assertThatThrownBy(() -> timeout("1ms").callOrAbort("the hosts", "try again", () -> {
                     try {
                         return blocks.run();

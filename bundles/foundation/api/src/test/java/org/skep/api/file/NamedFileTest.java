@@ -53,7 +53,9 @@ class NamedFileTest {
         assertThatThrownBy(() -> NamedFile.open(pipe)).hasMessageContaining("interrupted while waiting for a writer");
 
         assertThat(Thread.interrupted()).isTrue();
-        eventually("the thread that opens the pipe has ended", () -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().equals("skep-pipe")));
+        eventually(
+                "the thread that opens the pipe has ended",
+                () -> Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread -> thread.getName().equals("skep-pipe")));
     }
 }

@@ -157,8 +157,9 @@ public abstract class ExecContract extends RuntimeDriverContract {
         TaskController task = running(task(container(Workload.running())));
         RecordingExec recorded = new RecordingExec();
         task.exec(options(Workload.running().printing("up"), false), recorded);
-        eventually("the command is running", () -> recorded.text(LogSink.Stream.STDOUT)
-                .equals("up\n"));
+        eventually(
+                "the command is running",
+                () -> recorded.text(LogSink.Stream.STDOUT).equals("up\n"));
         task.kill();
         recorded.awaitEnd(TIMEOUT);
         assertThat(exit(task).code()).isEqualTo(137);
@@ -169,8 +170,9 @@ public abstract class ExecContract extends RuntimeDriverContract {
         TaskController task = running(task(container(Workload.running())));
         RecordingExec recorded = new RecordingExec();
         Exec exec = task.exec(options(Workload.running().printing("up"), true), recorded);
-        eventually("the command is running", () -> recorded.text(LogSink.Stream.STDOUT)
-                .equals("up\n"));
+        eventually(
+                "the command is running",
+                () -> recorded.text(LogSink.Stream.STDOUT).equals("up\n"));
         long before = processes(task);
         exec.close();
         exec.close();

@@ -78,9 +78,11 @@ public enum Requirement {
     }
 
     Requirement(String program, String minimum, String versionArgument) {
-        this(program + " " + minimum + " or later", () -> Program.find(program)
-                .filter(found -> found.isAtLeast(minimum, versionArgument))
-                .isPresent());
+        this(
+                program + " " + minimum + " or later",
+                () -> Program.find(program)
+                        .filter(found -> found.isAtLeast(minimum, versionArgument))
+                        .isPresent());
     }
 
     /** Disables a test if a requirement is not met. The reason names the first such requirement. */

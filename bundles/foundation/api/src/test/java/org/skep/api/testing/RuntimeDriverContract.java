@@ -172,8 +172,9 @@ public abstract class RuntimeDriverContract {
         assertThat(sink.awaitEnd(TIMEOUT)).isEmpty();
         assertThat(sink.texts(LogSink.Stream.STDOUT)).containsExactly("one", "two");
         assertThat(sink.texts(LogSink.Stream.STDERR)).containsExactly("three");
-        assertThat(sink.lines()).allSatisfy(line -> assertThat(line.time())
-                .isBetween(before, Instant.now().plusSeconds(5)));
+        assertThat(sink.lines())
+                .allSatisfy(line ->
+                        assertThat(line.time()).isBetween(before, Instant.now().plusSeconds(5)));
     }
 
     @Test

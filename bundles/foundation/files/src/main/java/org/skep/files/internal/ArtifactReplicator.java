@@ -75,8 +75,9 @@ final class ArtifactReplicator implements Reconciler {
     static Map<FileReference, String> referencedFiles(View view) {
         Map<FileReference, String> referenced = new LinkedHashMap<>();
         view.cluster().ifPresent(cluster -> {
-            cluster.getPluginsList().forEach(plugin -> PluginVersions.retained(plugin)
-                    .forEach(version -> referenced.put(version.getFile(), "plug-in " + plugin.getName())));
+            cluster.getPluginsList()
+                    .forEach(plugin -> PluginVersions.retained(plugin)
+                            .forEach(version -> referenced.put(version.getFile(), "plug-in " + plugin.getName())));
             Stream.of(cluster.getUpgrade().getTo(), cluster.getUpgrade().getFrom())
                     .filter(Release::hasArchive)
                     .forEach(release -> referenced.put(release.getArchive(), "release " + release.getVersion()));

@@ -296,9 +296,12 @@ class SwarmFilesTest {
         manager("b").die();
         manager("c").die();
 
-        assertThatThrownBy(() -> share("a")).isInstanceOfSatisfying(SkepException.class, e -> assertThat(e.line())
-                .startsWith("only 1 of 3 managers have stored the file; ")
-                .doesNotContain("\n"));
+        assertThatThrownBy(() -> share("a"))
+                .isInstanceOfSatisfying(
+                        SkepException.class,
+                        e -> assertThat(e.line())
+                                .startsWith("only 1 of 3 managers have stored the file; ")
+                                .doesNotContain("\n"));
     }
 
     @Test

@@ -48,7 +48,7 @@ public record EngineCall(EngineAddress address, Duration timeout) {
         CompletableFuture<Void> finished = new CompletableFuture<>();
         try (HttpCall call = new HttpCall(new SocketConnection(address.connect()), () -> {})) {
             // A blocking channel has no read timeout. Closing the channel ends the read.
-            CompletableFuture<Void> unused = finished.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+            CompletableFuture<Void> _ = finished.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                     .exceptionally(timedOut -> abort(call));
             call.send(method, target, HEADERS, body);
             AnswerHead head = call.head();

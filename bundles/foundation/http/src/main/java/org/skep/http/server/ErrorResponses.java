@@ -35,14 +35,13 @@ final class ErrorResponses {
     private ErrorResponses() {}
 
     static int status(SkepException e) {
-        int byKind =
-                switch (e.kind()) {
-                    case USER -> 400;
-                    case STATE -> 409;
-                    case RESOURCE -> 503;
-                    case EXTERNAL -> 502;
-                    case INTERNAL -> 500;
-                };
+        int byKind = switch (e.kind()) {
+            case USER -> 400;
+            case STATE -> 409;
+            case RESOURCE -> 503;
+            case EXTERNAL -> 502;
+            case INTERNAL -> 500;
+        };
         return STATUS_BY_CODE.getOrDefault(e.code(), byKind);
     }
 

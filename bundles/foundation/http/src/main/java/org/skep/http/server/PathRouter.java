@@ -39,7 +39,7 @@ final class PathRouter implements HttpHandler {
                 exchange.caller().user());
         paths.entrySet().stream()
                 .filter(entry -> matches(entry.getValue(), exchange.path()))
-                .max(Comparator.comparing(entry -> entry.getValue().length()))
+                .max(Comparator.comparingInt(entry -> entry.getValue().length()))
                 .orElseThrow(() -> SkepException.user(ErrorCodes.NOT_FOUND, "page not found", ""))
                 .getKey()
                 .handle(exchange);

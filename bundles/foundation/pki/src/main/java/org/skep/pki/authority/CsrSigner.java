@@ -94,15 +94,21 @@ final class CsrSigner implements Reconciler {
         Instant now = timers.now();
         List<SigningResult> signed =
                 pending.stream().map(node -> sign(cluster, node, now)).toList();
-        Batches.update(store, signed, (tx, result) -> tx.nodes()
-                .get(result.requestingNode().getId())
-                .filter(node -> isPending(node)
-                        && node.getCertificate()
-                                .getCsr()
-                                .equals(result.requestingNode().getCertificate().getCsr())
-                        && node.getRole() == result.requestingNode().getRole())
-                .ifPresent(node -> tx.update(
-                        node.toBuilder().setCertificate(result.certificate()).build())));
+        Batches.update(
+                store,
+                signed,
+                (tx, result) -> tx.nodes()
+                        .get(result.requestingNode().getId())
+                        .filter(node -> isPending(node)
+                                && node.getCertificate()
+                                        .getCsr()
+                                        .equals(result.requestingNode()
+                                                .getCertificate()
+                                                .getCsr())
+                                && node.getRole() == result.requestingNode().getRole())
+                        .ifPresent(node -> tx.update(node.toBuilder()
+                                .setCertificate(result.certificate())
+                                .build())));
     }
 
     private static boolean isPending(Node node) {

@@ -108,13 +108,16 @@ final class RootRotationReconciler implements Reconciler {
                 lastRequested.put(node.getId(), now);
             }
         }
-        Batches.update(store, batch, (tx, id) -> tx.nodes()
-                .get(id)
-                .filter(node -> issuanceState(node) == State.ISSUED)
-                .ifPresent(node -> tx.update(node.toBuilder()
-                        .setCertificate(node.getCertificate().toBuilder()
-                                .setStatus(IssuanceStatus.newBuilder().setState(State.ROTATE)))
-                        .build())));
+        Batches.update(
+                store,
+                batch,
+                (tx, id) -> tx.nodes()
+                        .get(id)
+                        .filter(node -> issuanceState(node) == State.ISSUED)
+                        .ifPresent(node -> tx.update(node.toBuilder()
+                                .setCertificate(node.getCertificate().toBuilder()
+                                        .setStatus(IssuanceStatus.newBuilder().setState(State.ROTATE)))
+                                .build())));
     }
 
     private static State issuanceState(Node node) {

@@ -163,10 +163,12 @@ final class CertificateRenewerTest {
     void renewsWhenNodeObjectRequestsIt() throws Exception {
         NodeKeysFixture worker = swarm.join(NODE_ROLE_WORKER);
         X509Certificate first = certificate(worker);
-        swarm.changeNode(worker, node -> node.toBuilder()
-                .setCertificate(node.getCertificate().toBuilder()
-                        .setStatus(IssuanceStatus.newBuilder().setState(IssuanceStatus.State.ROTATE)))
-                .build());
+        swarm.changeNode(
+                worker,
+                node -> node.toBuilder()
+                        .setCertificate(node.getCertificate().toBuilder()
+                                .setStatus(IssuanceStatus.newBuilder().setState(IssuanceStatus.State.ROTATE)))
+                        .build());
 
         worker.node.renewSoon();
         worker.node.renewSoon();

@@ -78,9 +78,11 @@ final class RootRotationTest {
         }
         swarm.loops.advance(Duration.ofSeconds(1));
         for (NodeKeysFixture fixture : runningNodes) {
-            swarm.changeNode(fixture, node -> node.toBuilder()
-                    .setDescription(node.getDescription().toBuilder().setTlsInfo(reportedTlsInfo(fixture)))
-                    .build());
+            swarm.changeNode(
+                    fixture,
+                    node -> node.toBuilder()
+                            .setDescription(node.getDescription().toBuilder().setTlsInfo(reportedTlsInfo(fixture)))
+                            .build());
         }
     }
 
@@ -330,27 +332,25 @@ final class RootRotationTest {
                 CertificateAuthority.create(swarm.loops.now().minusSeconds(630_720_000 - 86_400L * 300));
         CertificateAuthority tomorrow =
                 CertificateAuthority.create(swarm.loops.now().plus(Duration.ofDays(1)));
-        String certificate =
-                switch (flaw) {
-                    case "no certificate" -> "";
-                    case "garbage" -> "-----BEGIN CERTIFICATE-----\nhello\n-----END CERTIFICATE-----\n";
-                    case "two" -> text(own.certificate(), other.certificate());
-                    case "present root" -> root.getCaCert().toStringUtf8();
-                    case "leaf" -> text(certificateOfFirst());
-                    case "expires soon" -> text(soon.certificate());
-                    case "begins tomorrow" -> text(tomorrow.certificate());
-                    default -> text(own.certificate());
-                };
-        String key =
-                switch (flaw) {
-                    case "no key" -> "";
-                    case "present root" -> root.getCaKey().toStringUtf8();
-                    case "another key" -> key(other);
-                    case "malformed key" -> "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n";
-                    case "expires soon" -> key(soon);
-                    case "begins tomorrow" -> key(tomorrow);
-                    default -> key(own);
-                };
+        String certificate = switch (flaw) {
+            case "no certificate" -> "";
+            case "garbage" -> "-----BEGIN CERTIFICATE-----\nhello\n-----END CERTIFICATE-----\n";
+            case "two" -> text(own.certificate(), other.certificate());
+            case "present root" -> root.getCaCert().toStringUtf8();
+            case "leaf" -> text(certificateOfFirst());
+            case "expires soon" -> text(soon.certificate());
+            case "begins tomorrow" -> text(tomorrow.certificate());
+            default -> text(own.certificate());
+        };
+        String key = switch (flaw) {
+            case "no key" -> "";
+            case "present root" -> root.getCaKey().toStringUtf8();
+            case "another key" -> key(other);
+            case "malformed key" -> "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n";
+            case "expires soon" -> key(soon);
+            case "begins tomorrow" -> key(tomorrow);
+            default -> key(own);
+        };
         assertThatThrownBy(() -> RootRotation.begin(root, certificate, key, swarm.loops.now()))
                 .isInstanceOfSatisfying(SkepException.class, e -> {
                     assertThat(e.code()).isEqualTo("INVALID_CA");

@@ -194,10 +194,12 @@ class LocalPluginsTest {
                 TestJar.of("lib", "2.0.0").exporting("p;version=\"2.0.0\"").bytes();
 
         assertThatThrownBy(() -> plugins.update("lib", "lib.jar", next, Plugins.START_TIMEOUT))
-                .isInstanceOfSatisfying(SkepException.class, e -> assertThat(e.line())
-                        .isEqualTo(
-                                "lib 2.0.0 no longer provides what other bundles require: user needs package p [1.0.0,2.0.0)"
-                                        + " (nothing has changed)"));
+                .isInstanceOfSatisfying(
+                        SkepException.class,
+                        e -> assertThat(e.line())
+                                .isEqualTo(
+                                        "lib 2.0.0 no longer provides what other bundles require: user needs package p [1.0.0,2.0.0)"
+                                                + " (nothing has changed)"));
         assertThat(framework.bundle("lib").getVersion()).hasToString("1.0.0");
     }
 
@@ -226,8 +228,9 @@ class LocalPluginsTest {
         install(TestJar.of("user", "1.0.0").importing("p"));
 
         assertThatThrownBy(() -> plugins.uninstall("lib"))
-                .isInstanceOfSatisfying(SkepException.class, e -> assertThat(e.line())
-                        .startsWith("lib 1.0.0 is needed: user needs package p"));
+                .isInstanceOfSatisfying(
+                        SkepException.class,
+                        e -> assertThat(e.line()).startsWith("lib 1.0.0 is needed: user needs package p"));
         plugins.uninstall("user").apply();
         plugins.uninstall("lib").apply();
 

@@ -95,11 +95,12 @@ public final class PublishedPorts {
         }
         return services.stream()
                 .filter(service -> !service.getId().equals(serviceId))
-                .flatMap(service -> claimedPorts(service).stream().flatMap(config -> port(config).stream()
-                        .filter(requested::containsKey)
-                        .filter(port -> requested.get(port) == PublishMode.INGRESS
-                                || config.getPublishMode() == PublishMode.INGRESS)
-                        .map(port -> new Conflict(port, service, config.getPublishMode()))))
+                .flatMap(service -> claimedPorts(service).stream()
+                        .flatMap(config -> port(config).stream()
+                                .filter(requested::containsKey)
+                                .filter(port -> requested.get(port) == PublishMode.INGRESS
+                                        || config.getPublishMode() == PublishMode.INGRESS)
+                                .map(port -> new Conflict(port, service, config.getPublishMode()))))
                 .findFirst();
     }
 

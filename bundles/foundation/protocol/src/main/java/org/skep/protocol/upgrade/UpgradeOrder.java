@@ -28,7 +28,7 @@ public record UpgradeOrder(String version, String leader) {
         int batchSize = (int) Math.max(1, workerCount / 10);
         List<List<Node>> steps = new ArrayList<>();
         nodes.stream().filter(this::needsUpgrade).sorted(order()).forEach(node -> {
-            List<Node> currentStep = steps.isEmpty() ? List.of() : steps.get(steps.size() - 1);
+            List<Node> currentStep = steps.isEmpty() ? List.of() : steps.getLast();
             if (currentStep.isEmpty() || currentStep.size() == batchSize || isManager(node)) {
                 currentStep = new ArrayList<>();
                 steps.add(currentStep);

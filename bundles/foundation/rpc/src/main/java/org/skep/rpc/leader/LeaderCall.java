@@ -344,7 +344,7 @@ final class LeaderCall<Q, A> extends ClientCall<Q, A> implements LeaderCallAttem
         ClientCall<Reference, A> lookup =
                 new SimpleForwardingClientCall<>(
                         channel.newCall(policy.lookupMethod(method), options, LeaderRetryPolicy.READ)) {
-                    /** The headers name the caller, for whom the leader also authorizes the lookup. */
+                    /* The headers name the caller, for whom the leader also authorizes the lookup. */
                     @Override
                     public void start(Listener<A> responses, Metadata lookupHeaders) {
                         lookupHeaders.merge(headers);

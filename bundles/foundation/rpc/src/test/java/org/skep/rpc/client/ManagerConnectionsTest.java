@@ -200,10 +200,12 @@ class ManagerConnectionsTest {
     }
 
     private static void assertUnavailable(Runnable call) {
-        assertThatThrownBy(call::run).isInstanceOfSatisfying(StatusRuntimeException.class, failure -> assertThat(
-                        failure.getStatus().getCode())
-                .as(failure.getMessage())
-                .isEqualTo(Status.Code.UNAVAILABLE));
+        assertThatThrownBy(call::run)
+                .isInstanceOfSatisfying(
+                        StatusRuntimeException.class,
+                        failure -> assertThat(failure.getStatus().getCode())
+                                .as(failure.getMessage())
+                                .isEqualTo(Status.Code.UNAVAILABLE));
     }
 
     private static int freePort() {

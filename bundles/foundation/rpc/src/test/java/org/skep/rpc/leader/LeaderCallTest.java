@@ -158,9 +158,12 @@ class LeaderCallTest {
                         to.onClose(Status.UNKNOWN.withDescription("channel closed"), new Metadata());
                         return;
                     }
-                    options.getStreamTracerFactories().forEach(factory -> factory.newClientStreamTracer(
-                                    ClientStreamTracer.StreamInfo.newBuilder().build(), headers)
-                            .outboundHeaders());
+                    options.getStreamTracerFactories()
+                            .forEach(factory -> factory.newClientStreamTracer(
+                                            ClientStreamTracer.StreamInfo.newBuilder()
+                                                    .build(),
+                                            headers)
+                                    .outboundHeaders());
                 }
 
                 @Override

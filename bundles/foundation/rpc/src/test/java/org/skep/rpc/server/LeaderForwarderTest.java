@@ -402,10 +402,12 @@ class LeaderForwarderTest {
     }
 
     private static void assertStatus(ThrowingCallable call, Status.Code code) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(StatusRuntimeException.class, failure -> assertThat(
-                        failure.getStatus().getCode())
-                .as(failure.getMessage())
-                .isEqualTo(code));
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        StatusRuntimeException.class,
+                        failure -> assertThat(failure.getStatus().getCode())
+                                .as(failure.getMessage())
+                                .isEqualTo(code));
     }
 
     /** Responds after the given number of messages. */

@@ -487,9 +487,11 @@ class RpcServerTest {
     }
 
     private static void assertStatus(ThrowingCallable call, Status.Code code) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(StatusRuntimeException.class, failure -> assertThat(
-                        failure.getStatus().getCode())
-                .as(failure.getMessage())
-                .isEqualTo(code));
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        StatusRuntimeException.class,
+                        failure -> assertThat(failure.getStatus().getCode())
+                                .as(failure.getMessage())
+                                .isEqualTo(code));
     }
 }

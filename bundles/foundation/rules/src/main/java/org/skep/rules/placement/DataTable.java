@@ -121,7 +121,7 @@ public final class DataTable {
                 .anyMatch(mount -> VolumeUse.isTemplate(mount) && VolumeUse.isStable(mount));
         List<Task> tasks = view.tasks().ofService(service.getId()).stream()
                 .filter(VolumeUse::isActive)
-                .sorted(Comparator.comparing(Task::getSlot))
+                .sorted(Comparator.comparingLong(Task::getSlot))
                 .limit(differ ? Long.MAX_VALUE : 1)
                 .map(task -> VolumeUse.sampleTask(service, task.getSlot()).toBuilder()
                         .setNodeId(task.getNodeId())
@@ -178,8 +178,7 @@ public final class DataTable {
                 .sorted(Comparator.comparing(
                         other -> Times.instant(other.getMeta().getCreatedAt())))
                 .toList();
-        return started.stream()
-                .filter(other -> VolumeUse.isActive(other) || other.equals(started.get(started.size() - 1)));
+        return started.stream().filter(other -> VolumeUse.isActive(other) || other.equals(started.getLast()));
     }
 
     private TaskResult predict(Task task) {
@@ -244,8 +243,9 @@ public final class DataTable {
             return Optional.of(undecided.reason());
         }
         if (!(data instanceof DataNode.Recorded recorded)) {
-            return Optional.of("no node meets the service's constraints").filter(any -> draft.nodes().all().stream()
-                    .noneMatch(node -> Outdated.meetsConstraints(node, task.getSpec())));
+            return Optional.of("no node meets the service's constraints")
+                    .filter(any -> draft.nodes().all().stream()
+                            .noneMatch(node -> Outdated.meetsConstraints(node, task.getSpec())));
         }
         VolumeLocation location = recorded.locations().get(0);
         RecoveryAdvice advice =

@@ -187,9 +187,10 @@ public final class DrainPlan {
     private void visit(Service service, Map<String, List<Task>> unplaced) {
         List<Task> tasks = unvisited.remove(service.getId());
         if (tasks != null) {
-            service.getSpec().getDependsOnList().forEach(dependency -> state.services()
-                    .named(dependency.getService())
-                    .ifPresent(other -> visit(other, unplaced)));
+            service.getSpec()
+                    .getDependsOnList()
+                    .forEach(dependency ->
+                            state.services().named(dependency.getService()).ifPresent(other -> visit(other, unplaced)));
             List<Task> staying = unplaced.get(service.getId());
             List<Task> moving =
                     tasks.stream().filter(task -> !staying.contains(task)).toList();
@@ -271,11 +272,12 @@ public final class DrainPlan {
         Optional<String> obstacle = tasks.stream()
                 .flatMap(task -> rules.findMoveObstacle(task, nodeId).stream())
                 .findFirst()
-                .or(() -> findMissingSource(service, unplaced).filter(any -> !state.nodes()
-                        .get(nodeId)
-                        .orElseThrow()
-                        .getSpec()
-                        .getKeepVolumes()));
+                .or(() -> findMissingSource(service, unplaced)
+                        .filter(any -> !state.nodes()
+                                .get(nodeId)
+                                .orElseThrow()
+                                .getSpec()
+                                .getKeepVolumes()));
         if (obstacle.isPresent()) {
             return blocks(obstacle.get());
         }

@@ -66,10 +66,11 @@ public record HostPathSurvey(View view, MountSearch search) {
     public static void completeAll(Store store, NodeRequestBroker broker) throws InterruptedException {
         View view = store.view();
         List<Volume> due = view.volumes().by(INCOMPLETE).stream()
-                .filter(record -> VolumeLocations.records(record).stream().allMatch(location -> view.nodes()
-                        .get(location.getNodeId())
-                        .filter(MountSearch::canRespond)
-                        .isPresent()))
+                .filter(record -> VolumeLocations.records(record).stream()
+                        .allMatch(location -> view.nodes()
+                                .get(location.getNodeId())
+                                .filter(MountSearch::canRespond)
+                                .isPresent()))
                 .filter(record -> !incompleteUsers(view, record).isEmpty())
                 .toList();
         if (due.isEmpty()

@@ -105,7 +105,7 @@ public enum NodeFilter {
                     + nodes;
         }
 
-        /** For a missing network driver, returns the node's reason why it cannot attach tasks to overlay networks. */
+        /* For a missing network driver, returns the node's reason why it cannot attach tasks to overlay networks. */
         @Override
         Optional<String> cause(PlacementNode info, TaskRequirements requirements) {
             NodeDescription node = info.node().getDescription();

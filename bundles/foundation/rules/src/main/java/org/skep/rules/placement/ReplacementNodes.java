@@ -137,8 +137,10 @@ final class ReplacementNodes {
                             .explain()));
         }
         if (dependsOnLoad(required)) {
-            view.nodes().get(old.getNodeId()).filter(node -> stays(old)).ifPresent(node -> info(node, required)
-                    .remove(old));
+            view.nodes()
+                    .get(old.getNodeId())
+                    .filter(node -> stays(old))
+                    .ifPresent(node -> info(node, required).remove(old));
             PlacementNode destination = info(found.get(), required);
             destination.add(next.toBuilder()
                     .setNodeId(found.get().getId())

@@ -102,7 +102,7 @@ public final class ServiceReplacement extends Replacement {
         return view.tasks().ofService(service.getId()).stream()
                 .filter(task -> task.getDesiredState() == TaskState.RUNNING
                         && task.getStatus().getState() == TaskState.RUNNING)
-                .sorted(Comparator.comparing(Task::getSlot).thenComparing(Task::getNodeId))
+                .sorted(Comparator.comparingLong(Task::getSlot).thenComparing(Task::getNodeId))
                 .toList();
     }
 

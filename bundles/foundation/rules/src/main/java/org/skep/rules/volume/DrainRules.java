@@ -101,8 +101,10 @@ public record DrainRules(View view) {
                                 && !task.getStatus().getReportsAnonymousVolumes())
                         .map(task -> "service " + Sources.serviceName(task)
                                 + " has not reported its anonymous volumes; try again while its task runs");
-        return view.nodes().get(nodeId).flatMap(DrainRules::findVersionObstacle).or(() -> Stream.concat(kept, unknown)
-                .min(Comparator.naturalOrder()));
+        return view.nodes()
+                .get(nodeId)
+                .flatMap(DrainRules::findVersionObstacle)
+                .or(() -> Stream.concat(kept, unknown).min(Comparator.naturalOrder()));
     }
 
     private static String describeAnonymous(Task task, String target, Volume volume) {

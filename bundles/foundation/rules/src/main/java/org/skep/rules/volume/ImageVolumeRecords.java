@@ -55,7 +55,8 @@ public final class ImageVolumeRecords {
             new Sources(tx)
                     .of(task).stream()
                             .filter(source -> target.startsWith(target(source) + "/"))
-                            .max(Comparator.comparing(source -> target(source).length()))
+                            .max(Comparator.comparingInt(
+                                    source -> target(source).length()))
                             .filter(source -> !source.mount().getReadonly())
                             .ifPresent(source -> add(
                                     tx,

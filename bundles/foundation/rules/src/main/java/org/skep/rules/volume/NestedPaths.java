@@ -28,9 +28,11 @@ public record NestedPaths(View view) {
     /** Returns nothing for a volume. */
     Stream<VolumeUse.User> users(Volume record) {
         String path = Names.of(record);
-        return nestedKeys(record).flatMap(view.services().by(SERVICES)::get).flatMap(service -> mounts(service)
-                .filter(mount -> path(mount).startsWith(path + "/") || path.startsWith(path(mount) + "/"))
-                .map(mount -> new VolumeUse.User(VolumeUse.sampleTask(service, 1), mount)));
+        return nestedKeys(record)
+                .flatMap(view.services().by(SERVICES)::get)
+                .flatMap(service -> mounts(service)
+                        .filter(mount -> path(mount).startsWith(path + "/") || path.startsWith(path(mount) + "/"))
+                        .map(mount -> new VolumeUse.User(VolumeUse.sampleTask(service, 1), mount)));
     }
 
     /** Returns all records, including the records of readers and of removed services. */
@@ -43,8 +45,9 @@ public record NestedPaths(View view) {
         return records(record)
                 .filter(NestedPaths::isWritten)
                 .filter(other -> !record.getHostPath().getUnrelatedParentsList().contains(Names.of(other))
-                        || new VolumeUse(view).users(other).anyMatch(user -> !user.mount()
-                                .getReadonly()))
+                        || new VolumeUse(view)
+                                .users(other)
+                                .anyMatch(user -> !user.mount().getReadonly()))
                 .toList();
     }
 

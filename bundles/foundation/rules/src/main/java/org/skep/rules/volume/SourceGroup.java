@@ -94,8 +94,9 @@ public record SourceGroup(View view) {
 
     private DataNode choose(Task task, Volume first, Map<Volume, List<VolumeLocation>> options) {
         List<VolumeLocation> complete = options.get(first).stream()
-                .filter(location -> options.values().stream().allMatch(others -> others.stream()
-                        .anyMatch(other -> other.getNodeId().equals(location.getNodeId()))))
+                .filter(location -> options.values().stream()
+                        .allMatch(others -> others.stream()
+                                .anyMatch(other -> other.getNodeId().equals(location.getNodeId()))))
                 .toList();
         if (complete.isEmpty()) {
             return new DataNode.Undecided("the volumes are on different nodes: "
@@ -226,10 +227,12 @@ public record SourceGroup(View view) {
 
     /** A removed node has only its ID and its host name. */
     private Node node(VolumeLocation location) {
-        return view.nodes().get(location.getNodeId()).orElseGet(() -> Node.newBuilder()
-                .setId(location.getNodeId())
-                .setDescription(NodeDescription.newBuilder().setHostname(location.getHostname()))
-                .build());
+        return view.nodes()
+                .get(location.getNodeId())
+                .orElseGet(() -> Node.newBuilder()
+                        .setId(location.getNodeId())
+                        .setDescription(NodeDescription.newBuilder().setHostname(location.getHostname()))
+                        .build());
     }
 
     private DataNode findNodeOfGroup(Task task, Volume source) {
@@ -277,11 +280,12 @@ public record SourceGroup(View view) {
         NestedPaths nested = new NestedPaths(view);
         // Once a nested path has data, only its record applies. Otherwise a reader of /srv would join all writers
         // below.
-        Stream<VolumeUse.User> unplaced = nested.users(volume).filter(user -> use.record(user.task(), user.mount())
-                .filter(other -> !NestedPaths.isWritten(other)
-                        && (!user.mount().getReadonly()
-                                || nested.writtenRecords(other).isEmpty()))
-                .isPresent());
+        Stream<VolumeUse.User> unplaced = nested.users(volume)
+                .filter(user -> use.record(user.task(), user.mount())
+                        .filter(other -> !NestedPaths.isWritten(other)
+                                && (!user.mount().getReadonly()
+                                        || nested.writtenRecords(other).isEmpty()))
+                        .isPresent());
         return Stream.concat(use.users(volume), unplaced)
                 .filter(new Sources(view)::isRequired)
                 .map(VolumeUse.User::task)

@@ -123,10 +123,12 @@ public record SourceRecords(Transaction tx) {
     }
 
     private boolean isProtected(Volume volume) {
-        return new VolumeUse(tx).users(volume).anyMatch(user -> new Sources(tx)
-                .find(user.task(), user.mount())
-                .filter(source -> !source.mayStartEmpty())
-                .isPresent());
+        return new VolumeUse(tx)
+                .users(volume)
+                .anyMatch(user -> new Sources(tx)
+                        .find(user.task(), user.mount())
+                        .filter(source -> !source.mayStartEmpty())
+                        .isPresent());
     }
 
     /** Returns whether replicas of the task's service use the source on another node. */

@@ -45,9 +45,10 @@ public record Sources(View view) {
                 .orElse(mount.getVolumeOptions().getDriverConfig());
         if (driver.getOptionsOrDefault("type", "").equals("tmpfs")
                 || !VolumeLocations.isTracked(driver)
-                        && view.nodes().all().stream().anyMatch(node -> node.getDescription()
-                                .getTemporaryDataDriversList()
-                                .contains(driver.getName()))) {
+                        && view.nodes().all().stream()
+                                .anyMatch(node -> node.getDescription()
+                                        .getTemporaryDataDriversList()
+                                        .contains(driver.getName()))) {
             return MountKind.NO_DATA;
         }
         return VolumeLocations.isTracked(driver) || hasLocalData(driver, volume)

@@ -84,8 +84,10 @@ public record VolumeUse(View view) {
 
     /** The store finds a name regardless of case, but the nodes keep separate data for each spelling. */
     public Optional<Volume> volume(Task task, Mount mount) {
-        return name(task, mount).flatMap(name -> view.volumes().named(name).filter(volume -> Names.of(volume)
-                .equals(name)));
+        return name(task, mount)
+                .flatMap(name -> view.volumes()
+                        .named(name)
+                        .filter(volume -> Names.of(volume).equals(name)));
     }
 
     public List<Volume> volumes(Task task) {
@@ -131,8 +133,9 @@ public record VolumeUse(View view) {
                                 possibleMounts(service, volume).findAny().isPresent())
                         .flatMap(service -> view.tasks().allOfService(service.getId()).stream()),
                 new Dependents(view)
-                        .tasks(target(volume)).stream().filter(task -> VolumeLocations.find(volume, task.getNodeId())
-                                .isPresent()));
+                        .tasks(target(volume)).stream()
+                                .filter(task -> VolumeLocations.find(volume, task.getNodeId())
+                                        .isPresent()));
         Map<String, Task> found = new LinkedHashMap<>();
         candidates.filter(task -> uses(task, volume)).forEach(task -> found.put(task.getId(), task));
         return List.copyOf(found.values());
@@ -180,12 +183,13 @@ public record VolumeUse(View view) {
     }
 
     private Stream<User> users(Service service, Volume volume) {
-        return possibleMounts(service, volume).flatMap(mount -> (isTemplate(mount)
-                        ? possibleTasks(service, volume)
-                        : Stream.of(sampleTask(service, 1)))
-                .filter(task -> refersTo(task, mount, volume))
-                .limit(1)
-                .map(task -> new User(task, mount)));
+        return possibleMounts(service, volume)
+                .flatMap(mount -> (isTemplate(mount)
+                                ? possibleTasks(service, volume)
+                                : Stream.of(sampleTask(service, 1)))
+                        .filter(task -> refersTo(task, mount, volume))
+                        .limit(1)
+                        .map(task -> new User(task, mount)));
     }
 
     /** Returns a task without a node, as the service would create the task now. */
@@ -208,9 +212,10 @@ public record VolumeUse(View view) {
         return Stream.concat(Stream.of(0L), numbersIn(Names.of(volume)))
                 .filter(slot -> replicas == 0 || slot <= replicas)
                 .distinct()
-                .flatMap(slot -> nodeIds.stream().map(nodeId -> sampleTask(service, slot).toBuilder()
-                        .setNodeId(nodeId)
-                        .build()));
+                .flatMap(slot -> nodeIds.stream()
+                        .map(nodeId -> sampleTask(service, slot).toBuilder()
+                                .setNodeId(nodeId)
+                                .build()));
     }
 
     /** Includes the parts of each number, because a template may have digits next to the slot. */

@@ -94,8 +94,9 @@ class ObjectTable<T extends Message> implements Table<T> {
     @Override
     public Indexed<T> by(TableIndex<T> index) {
         TreePMap<String, TreePSet<String>> idsByKey = history.index(this, index).idsByKey();
-        return new Indexed<>(idsByKey.keySet(), key -> idsByKey.getOrDefault(key, TreePSet.empty()).stream()
-                .map(id -> get(id).orElseThrow()));
+        return new Indexed<>(
+                idsByKey.keySet(),
+                key -> idsByKey.getOrDefault(key, TreePSet.empty()).stream().map(id -> get(id).orElseThrow()));
     }
 
     @Override

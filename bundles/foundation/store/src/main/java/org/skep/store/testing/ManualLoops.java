@@ -18,7 +18,7 @@ public final class ManualLoops implements Loops {
 
     private final Deque<Runnable> ready = new ArrayDeque<>();
     private final PriorityQueue<ScheduledWork> scheduled =
-            new PriorityQueue<>(Comparator.comparing(ScheduledWork::due).thenComparing(ScheduledWork::order));
+            new PriorityQueue<>(Comparator.comparing(ScheduledWork::due).thenComparingLong(ScheduledWork::order));
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
     private Duration clockOffset = Duration.ZERO;
     private long order;

@@ -115,8 +115,10 @@ class TransactionPipelineTest {
 
     private static void assertFailed(CompletableFuture<?> write, String code) {
         assertThat(write).isCompletedExceptionally();
-        assertThatThrownBy(write::join).cause().isInstanceOfSatisfying(SkepException.class, e -> assertThat(e.code())
-                .isEqualTo(code));
+        assertThatThrownBy(write::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        SkepException.class, e -> assertThat(e.code()).isEqualTo(code));
     }
 
     @Test

@@ -83,9 +83,10 @@ public final class NodeUsers implements UserScopes {
 
     private Map<Login, Role> roles(String name, String fingerprint) {
         Map<Login, Role> roles = new LinkedHashMap<>();
-        local.find(name).ifPresent(user -> user.keys().stream()
-                .filter(key -> key.fingerprint().equals(fingerprint))
-                .forEach(key -> roles.put(Login.of(user, key, local.loginId(name, fingerprint)), user.role())));
+        local.find(name)
+                .ifPresent(user -> user.keys().stream()
+                        .filter(key -> key.fingerprint().equals(fingerprint))
+                        .forEach(key -> roles.put(Login.of(user, key, local.loginId(name, fingerprint)), user.role())));
         UserRules.find(swarm(), name).ifPresent(stored -> {
             User user = toUser(stored);
             for (UserCredential credential : stored.getCredentialsList()) {

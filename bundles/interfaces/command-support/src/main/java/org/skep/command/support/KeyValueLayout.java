@@ -75,8 +75,10 @@ public final class KeyValueLayout {
 
     /** Adds a heading, followed by the labels in sorted order. */
     public KeyValueLayout labels(String heading, Map<String, String> labels) {
-        return group(heading, layout -> new TreeMap<>(labels)
-                .forEach((key, value) -> layout.line("- " + key + (value.isEmpty() ? "" : "=" + value))));
+        return group(
+                heading,
+                layout -> new TreeMap<>(labels)
+                        .forEach((key, value) -> layout.line("- " + key + (value.isEmpty() ? "" : "=" + value))));
     }
 
     public List<String> lines() {

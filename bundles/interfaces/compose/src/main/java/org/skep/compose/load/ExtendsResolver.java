@@ -128,7 +128,7 @@ final class ExtendsResolver {
                     return ProjectKeys.SERVICE_MERGE_RULE.merge(baseService, service.value());
                 })
                 .orElse(service.value());
-        chain.remove(chain.size() - 1);
+        chain.removeLast();
         return withoutExtendsKey(merged);
     }
 

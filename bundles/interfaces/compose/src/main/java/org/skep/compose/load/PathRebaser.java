@@ -66,8 +66,8 @@ record PathRebaser(String directory) {
             // explicit, so that it is rebased like any other path.
             changed.putIfAbsent("context", new Field(mapping.position(), new Scalar(mapping.position(), ".")));
         }
-        changed.replaceAll(
-                (key, field) -> keys.get(0).equals(WILDCARD) || keys.get(0).equals(key)
+        changed.replaceAll((key, field) ->
+                keys.get(0).equals(WILDCARD) || keys.get(0).equals(key)
                         ? new Field(field.keyPosition(), rebaseAt(field.value(), keys.subList(1, keys.size())))
                         : field);
         return new Mapping(mapping.position(), mapping.tag(), changed);

@@ -216,7 +216,7 @@ final class ComposeServiceDraft {
     void publish(List<PortConfig> ports) {
         publishedPorts.addAll(ports);
         PortConfig first = ports.get(0);
-        PortConfig last = ports.get(ports.size() - 1);
+        PortConfig last = ports.getLast();
         // Record a range of host ports for one container port, such as 8000-8010:80, for a service label.
         if (project.dialect() == Dialect.COMPOSE && ports.size() > 1 && first.getTargetPort() == last.getTargetPort()) {
             hostPortRanges.add(HostPortRanges.describe(first, last));

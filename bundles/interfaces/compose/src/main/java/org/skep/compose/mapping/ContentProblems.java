@@ -16,7 +16,7 @@ final class ContentProblems {
     private final Set<String> usedKeys = new HashSet<>();
 
     ProblemCollector forKey(String key) {
-        return problemsByKey.computeIfAbsent(key, unused -> new ProblemCollector());
+        return problemsByKey.computeIfAbsent(key, _ -> new ProblemCollector());
     }
 
     void markUsed(String key) {

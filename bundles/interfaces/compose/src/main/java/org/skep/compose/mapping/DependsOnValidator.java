@@ -49,6 +49,6 @@ record DependsOnValidator(Map<String, ServiceEntry> entries, Set<String> active,
                         .error("the service depends on " + ProblemCollector.quote(dependencyName) + ", which" + reason);
             }
         });
-        chain.remove(chain.size() - 1);
+        chain.removeLast();
     }
 }

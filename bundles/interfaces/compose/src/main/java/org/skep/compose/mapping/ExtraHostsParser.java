@@ -50,9 +50,11 @@ record ExtraHostsParser() implements ValueParser<List<String>> {
 
     @Override
     public Optional<List<String>> read(YamlNode node, ValuePath where) {
-        return StringListParser.INSTANCE.read(node, where).map(entries -> entries.stream()
-                .flatMap(entry -> toHostsLine(entry, where).stream())
-                .toList());
+        return StringListParser.INSTANCE
+                .read(node, where)
+                .map(entries -> entries.stream()
+                        .flatMap(entry -> toHostsLine(entry, where).stream())
+                        .toList());
     }
 
     private static Optional<String> toHostsLine(String entry, ValuePath where) {

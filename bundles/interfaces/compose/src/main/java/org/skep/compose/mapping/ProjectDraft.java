@@ -243,11 +243,12 @@ public final class ProjectDraft implements ProjectDeclarations {
             entry.applyTo(draft);
             drafts.put(key, draft);
         });
-        drafts.values().forEach(draft -> draft.links().forEach((alias, linkedService) -> {
-            if (!alias.equals(linkedService) && drafts.containsKey(linkedService)) {
-                drafts.get(linkedService).addAlias(alias);
-            }
-        }));
+        drafts.values()
+                .forEach(draft -> draft.links().forEach((alias, linkedService) -> {
+                    if (!alias.equals(linkedService) && drafts.containsKey(linkedService)) {
+                        drafts.get(linkedService).addAlias(alias);
+                    }
+                }));
         drafts.forEach((key, draft) ->
                 draft.finish(entries.get(key), active.keySet()).ifPresent(service -> services.put(key, service)));
         new DependsOnValidator(entries, active.keySet(), services).validate();
@@ -291,7 +292,7 @@ public final class ProjectDraft implements ProjectDeclarations {
         if (key.equals(DEFAULT_NETWORK)) {
             networks.computeIfAbsent(
                     key,
-                    unused -> new Declared<>(
+                    _ -> new Declared<>(
                             NetworkSpec.newBuilder()
                                     .setAnnotations(
                                             new ResourceDraft().buildAnnotations(key, name, SwarmNames.MAX_DNS_LABEL))

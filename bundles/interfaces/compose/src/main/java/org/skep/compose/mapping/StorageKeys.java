@@ -108,11 +108,13 @@ final class StorageKeys {
 
     private static void addSecrets(ComposeServiceDraft service, List<FileReferenceKeys.Entry> entries) {
         for (FileReferenceKeys.Entry entry : entries) {
-            service.project().findSecret(entry.source(), entry.where()).ifPresent(secret -> service.container()
-                    .addSecretsBuilder()
-                    .setSecretName(secret.spec().getAnnotations().getName())
-                    .setEnv(entry.env())
-                    .setFile(entry.env().isEmpty() ? fileTarget(entry) : FileTarget.getDefaultInstance()));
+            service.project()
+                    .findSecret(entry.source(), entry.where())
+                    .ifPresent(secret -> service.container()
+                            .addSecretsBuilder()
+                            .setSecretName(secret.spec().getAnnotations().getName())
+                            .setEnv(entry.env())
+                            .setFile(entry.env().isEmpty() ? fileTarget(entry) : FileTarget.getDefaultInstance()));
         }
     }
 
@@ -121,10 +123,12 @@ final class StorageKeys {
             if (!entry.env().isEmpty()) {
                 entry.where().error("x-skep.env is only for secrets: set the variable under environment");
             }
-            service.project().findConfig(entry.source(), entry.where()).ifPresent(config -> service.container()
-                    .addConfigsBuilder()
-                    .setConfigName(config.spec().getAnnotations().getName())
-                    .setFile(fileTarget(entry)));
+            service.project()
+                    .findConfig(entry.source(), entry.where())
+                    .ifPresent(config -> service.container()
+                            .addConfigsBuilder()
+                            .setConfigName(config.spec().getAnnotations().getName())
+                            .setFile(fileTarget(entry)));
         }
     }
 

@@ -35,12 +35,16 @@ class KeyReferenceTest {
     @Test
     void manualMatchesKeyDescriptions() throws IOException {
         appendTable("Top-level keys", ProjectKeys.KEYS, false);
-        ProjectKeys.KEYS.all().forEach(key -> key.mergeRule()
-                .nestedKeys()
-                .ifPresent(keys -> appendTable(
-                        key.name().equals("services") ? "Service keys" : "Keys of top-level `" + key.name() + "`",
-                        keys,
-                        true)));
+        ProjectKeys.KEYS
+                .all()
+                .forEach(key -> key.mergeRule()
+                        .nestedKeys()
+                        .ifPresent(keys -> appendTable(
+                                key.name().equals("services")
+                                        ? "Service keys"
+                                        : "Keys of top-level `" + key.name() + "`",
+                                keys,
+                                true)));
         Files.writeString(GENERATED, page);
 
         assertThat(Files.readString(PAGE))
@@ -56,7 +60,7 @@ class KeyReferenceTest {
         descriptions.forEach((name, description) -> {
             if (description.startsWith("**")) {
                 unsupportedKeys
-                        .computeIfAbsent(description, unused -> new ArrayList<>())
+                        .computeIfAbsent(description, _ -> new ArrayList<>())
                         .add("`" + name + "`");
             } else {
                 page.append("| `")

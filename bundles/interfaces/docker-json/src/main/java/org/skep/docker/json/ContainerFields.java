@@ -71,32 +71,37 @@ public final class ContainerFields {
     public static final Field<String> IMAGE = CONTAINER
             .field("Image", Form.TEXT, ContainerSpec::getImage, ContainerSpec.Builder::setImage)
             .always();
-    public static final Field<Map<String, String>> LABELS =
-            CONTAINER.field("Labels", Form.LABELS, ContainerSpec::getLabelsMap, (container, labels) -> container
-                    .clearLabels()
-                    .putAllLabels(labels));
-    public static final Field<List<String>> COMMAND =
-            CONTAINER.field("Command", Form.TEXTS, ContainerSpec::getCommandList, (container, words) -> container
-                    .clearCommand()
-                    .addAllCommand(words));
-    public static final Field<List<String>> ARGS =
-            CONTAINER.field("Args", Form.TEXTS, ContainerSpec::getArgsList, (container, words) -> container
-                    .clearArgs()
-                    .addAllArgs(words));
+    public static final Field<Map<String, String>> LABELS = CONTAINER.field(
+            "Labels",
+            Form.LABELS,
+            ContainerSpec::getLabelsMap,
+            (container, labels) -> container.clearLabels().putAllLabels(labels));
+    public static final Field<List<String>> COMMAND = CONTAINER.field(
+            "Command",
+            Form.TEXTS,
+            ContainerSpec::getCommandList,
+            (container, words) -> container.clearCommand().addAllCommand(words));
+    public static final Field<List<String>> ARGS = CONTAINER.field(
+            "Args",
+            Form.TEXTS,
+            ContainerSpec::getArgsList,
+            (container, words) -> container.clearArgs().addAllArgs(words));
     public static final Field<String> HOSTNAME =
             CONTAINER.field("Hostname", Form.TEXT, ContainerSpec::getHostname, ContainerSpec.Builder::setHostname);
-    public static final Field<List<String>> ENV =
-            CONTAINER.field("Env", Form.TEXTS, ContainerSpec::getEnvList, (container, entries) -> container
-                    .clearEnv()
-                    .addAllEnv(entries));
+    public static final Field<List<String>> ENV = CONTAINER.field(
+            "Env",
+            Form.TEXTS,
+            ContainerSpec::getEnvList,
+            (container, entries) -> container.clearEnv().addAllEnv(entries));
     public static final Field<String> DIR =
             CONTAINER.field("Dir", Form.TEXT, ContainerSpec::getDir, ContainerSpec.Builder::setDir);
     public static final Field<String> USER =
             CONTAINER.field("User", Form.TEXT, ContainerSpec::getUser, ContainerSpec.Builder::setUser);
-    public static final Field<List<String>> GROUPS =
-            CONTAINER.field("Groups", Form.TEXTS, ContainerSpec::getGroupsList, (container, groups) -> container
-                    .clearGroups()
-                    .addAllGroups(groups));
+    public static final Field<List<String>> GROUPS = CONTAINER.field(
+            "Groups",
+            Form.TEXTS,
+            ContainerSpec::getGroupsList,
+            (container, groups) -> container.clearGroups().addAllGroups(groups));
     public static final Field<Privileges> PRIVILEGES = CONTAINER.field(
             "Privileges",
             PrivilegesCodec.FORM,
@@ -118,9 +123,10 @@ public final class ContainerFields {
     public static final Field<Boolean> READ_ONLY =
             CONTAINER.field("ReadOnly", Form.SWITCH, ContainerSpec::getReadOnly, ContainerSpec.Builder::setReadOnly);
     public static final Field<List<Mount>> MOUNTS = CONTAINER.field(
-            "Mounts", MountCodec.FORM.list(), ContainerSpec::getMountsList, (container, mounts) -> container
-                    .clearMounts()
-                    .addAllMounts(mounts));
+            "Mounts",
+            MountCodec.FORM.list(),
+            ContainerSpec::getMountsList,
+            (container, mounts) -> container.clearMounts().addAllMounts(mounts));
     public static final Field<Duration> STOP_GRACE_PERIOD = CONTAINER.field(
             "StopGracePeriod",
             Form.DURATION,
@@ -128,9 +134,11 @@ public final class ContainerFields {
             ContainerSpec.Builder::setStopGracePeriod,
             ContainerSpec::hasStopGracePeriod);
 
-    public static final Field<List<String>> HEALTH_TEST =
-            HEALTH.field("Test", Form.TEXTS, HealthConfig::getTestList, (health, words) -> health.clearTest()
-                    .addAllTest(words));
+    public static final Field<List<String>> HEALTH_TEST = HEALTH.field(
+            "Test",
+            Form.TEXTS,
+            HealthConfig::getTestList,
+            (health, words) -> health.clearTest().addAllTest(words));
     public static final Field<Duration> HEALTH_INTERVAL = HEALTH.field(
             "Interval",
             Form.SOME_DURATION,
@@ -159,20 +167,24 @@ public final class ContainerFields {
             HEALTH.field("Retries", Form.SMALL, HealthConfig::getRetries, HealthConfig.Builder::setRetries);
 
     /** Each entry is an address followed by names, as in /etc/hosts. */
-    public static final Field<List<String>> HOSTS =
-            CONTAINER.field("Hosts", Form.TEXTS, ContainerSpec::getHostsList, (container, hosts) -> container
-                    .clearHosts()
-                    .addAllHosts(hosts));
+    public static final Field<List<String>> HOSTS = CONTAINER.field(
+            "Hosts",
+            Form.TEXTS,
+            ContainerSpec::getHostsList,
+            (container, hosts) -> container.clearHosts().addAllHosts(hosts));
 
-    public static final Field<List<String>> NAMESERVERS =
-            dns("Nameservers", DNSConfig::getNameserversList, (dns, servers) -> dns.clearNameservers()
-                    .addAllNameservers(servers));
-    public static final Field<List<String>> DNS_SEARCH =
-            dns("Search", DNSConfig::getSearchList, (dns, domains) -> dns.clearSearch()
-                    .addAllSearch(domains));
-    public static final Field<List<String>> DNS_OPTIONS =
-            dns("Options", DNSConfig::getOptionsList, (dns, options) -> dns.clearOptions()
-                    .addAllOptions(options));
+    public static final Field<List<String>> NAMESERVERS = dns(
+            "Nameservers",
+            DNSConfig::getNameserversList,
+            (dns, servers) -> dns.clearNameservers().addAllNameservers(servers));
+    public static final Field<List<String>> DNS_SEARCH = dns(
+            "Search",
+            DNSConfig::getSearchList,
+            (dns, domains) -> dns.clearSearch().addAllSearch(domains));
+    public static final Field<List<String>> DNS_OPTIONS = dns(
+            "Options",
+            DNSConfig::getOptionsList,
+            (dns, options) -> dns.clearOptions().addAllOptions(options));
 
     public static final Field<List<FileUse>> SECRETS = CONTAINER.field(
             "Secrets",
@@ -190,21 +202,25 @@ public final class ContainerFields {
                     .addAllConfigs(references.stream().map(FileUse::config).toList()));
 
     public static final Field<List<String>> CAPABILITY_ADD = CONTAINER.field(
-            "CapabilityAdd", Form.TEXTS, ContainerSpec::getCapabilityAddList, (container, names) -> container
-                    .clearCapabilityAdd()
-                    .addAllCapabilityAdd(names));
+            "CapabilityAdd",
+            Form.TEXTS,
+            ContainerSpec::getCapabilityAddList,
+            (container, names) -> container.clearCapabilityAdd().addAllCapabilityAdd(names));
     public static final Field<List<String>> CAPABILITY_DROP = CONTAINER.field(
-            "CapabilityDrop", Form.TEXTS, ContainerSpec::getCapabilityDropList, (container, names) -> container
-                    .clearCapabilityDrop()
-                    .addAllCapabilityDrop(names));
-    public static final Field<Map<String, String>> SYSCTLS =
-            CONTAINER.field("Sysctls", Form.LABELS, ContainerSpec::getSysctlsMap, (container, sysctls) -> container
-                    .clearSysctls()
-                    .putAllSysctls(sysctls));
-    public static final Field<List<Ulimit>> ULIMITS =
-            CONTAINER.field("Ulimits", ULIMIT.list(), ContainerSpec::getUlimitsList, (container, ulimits) -> container
-                    .clearUlimits()
-                    .addAllUlimits(ulimits));
+            "CapabilityDrop",
+            Form.TEXTS,
+            ContainerSpec::getCapabilityDropList,
+            (container, names) -> container.clearCapabilityDrop().addAllCapabilityDrop(names));
+    public static final Field<Map<String, String>> SYSCTLS = CONTAINER.field(
+            "Sysctls",
+            Form.LABELS,
+            ContainerSpec::getSysctlsMap,
+            (container, sysctls) -> container.clearSysctls().putAllSysctls(sysctls));
+    public static final Field<List<Ulimit>> ULIMITS = CONTAINER.field(
+            "Ulimits",
+            ULIMIT.list(),
+            ContainerSpec::getUlimitsList,
+            (container, ulimits) -> container.clearUlimits().addAllUlimits(ulimits));
     public static final Field<Long> OOM_SCORE = CONTAINER.field(
             "OomScoreAdj", Form.NUMBER, ContainerSpec::getOomScoreAdj, ContainerSpec.Builder::setOomScoreAdj);
     public static final Field<Isolation> ISOLATION = CONTAINER.field(

@@ -23,8 +23,12 @@ public final class NetworkTree {
 
     private static final Shape<IPAMConfig, IPAMConfig.Builder> SUBNET = Shape.of(
                     IPAMConfig::newBuilder, IPAMConfig.Builder::build)
-            .putIfNotEmpty("Subnet", Form.TEXT, IPAMConfig::getSubnet, (config, subnet) -> config.setSubnet(subnet)
-                    .setFamily(subnet.contains(":") ? AddressFamily.IPV6 : AddressFamily.IPV4))
+            .putIfNotEmpty(
+                    "Subnet",
+                    Form.TEXT,
+                    IPAMConfig::getSubnet,
+                    (config, subnet) -> config.setSubnet(subnet)
+                            .setFamily(subnet.contains(":") ? AddressFamily.IPV6 : AddressFamily.IPV4))
             .putIfNotEmpty("IPRange", Form.TEXT, IPAMConfig::getRange, IPAMConfig.Builder::setRange)
             .putIfNotEmpty("Gateway", Form.TEXT, IPAMConfig::getGateway, IPAMConfig.Builder::setGateway)
             .putIfNotEmpty(
@@ -32,10 +36,14 @@ public final class NetworkTree {
     private static final Shape<NetworkSpec, NetworkSpec.Builder> CREATE_REQUEST = Shape.of(
                     NetworkSpec::newBuilder, NetworkSpec.Builder::build)
             .withAnnotations(NetworkSpec::getAnnotations, NetworkSpec.Builder::getAnnotationsBuilder)
-            .requestOnly("Driver", Form.TEXT, (spec, name) -> spec.getDriverConfigBuilder()
-                    .setName(name))
-            .requestOnly("Options", Form.LABELS, (spec, options) -> spec.getDriverConfigBuilder()
-                    .putAllOptions(options))
+            .requestOnly(
+                    "Driver",
+                    Form.TEXT,
+                    (spec, name) -> spec.getDriverConfigBuilder().setName(name))
+            .requestOnly(
+                    "Options",
+                    Form.LABELS,
+                    (spec, options) -> spec.getDriverConfigBuilder().putAllOptions(options))
             .requestOnly("EnableIPv6", Form.SWITCH, NetworkSpec.Builder::setIpv6Enabled)
             .requestOnly("Internal", Form.SWITCH, NetworkSpec.Builder::setInternal)
             .requestOnly("Attachable", Form.SWITCH, NetworkSpec.Builder::setAttachable)
@@ -103,11 +111,15 @@ public final class NetworkTree {
                 .some("Options", Tree.sorted(ipam.getDriver().getOptionsMap()));
         return new Tree()
                 .put("Driver", driver.build())
-                .some("Configs", Tree.list(ipam.getConfigsList(), config -> new Tree()
-                        .some("Subnet", config.getSubnet())
-                        .some("Range", config.getRange())
-                        .some("Gateway", config.getGateway())
-                        .build()))
+                .some(
+                        "Configs",
+                        Tree.list(
+                                ipam.getConfigsList(),
+                                config -> new Tree()
+                                        .some("Subnet", config.getSubnet())
+                                        .some("Range", config.getRange())
+                                        .some("Gateway", config.getGateway())
+                                        .build()))
                 .build();
     }
 

@@ -87,10 +87,12 @@ public final class NodeTree {
                                         Tree.sorted(description.getEngine().getLabelsMap()))
                                 .put(
                                         "Plugins",
-                                        Tree.list(description.getEngine().getPluginsList(), plugin -> new Tree()
-                                                .put("Type", plugin.getType())
-                                                .put("Name", plugin.getName())
-                                                .build()))
+                                        Tree.list(
+                                                description.getEngine().getPluginsList(),
+                                                plugin -> new Tree()
+                                                        .put("Type", plugin.getType())
+                                                        .put("Name", plugin.getName())
+                                                        .build()))
                                 .build())
                 .has(description.hasTlsInfo(), "TLSInfo", description.getTlsInfo(), NodeTree::tls)
                 .has(description.hasNetworking(), "Networking", description.getNetworking(), NodeTree::networking)

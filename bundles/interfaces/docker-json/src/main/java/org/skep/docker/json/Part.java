@@ -26,9 +26,10 @@ public record Part<M, B>(
             always("", Function.identity(), Function.identity());
     public static final Part<TaskSpec, TaskSpec.Builder> TASK =
             always("TaskTemplate", ServiceSpec::getTask, ServiceSpec.Builder::getTaskBuilder);
-    public static final Part<ContainerSpec, ContainerSpec.Builder> CONTAINER =
-            always("TaskTemplate.ContainerSpec", spec -> spec.getTask().getContainer(), spec -> spec.getTaskBuilder()
-                    .getContainerBuilder());
+    public static final Part<ContainerSpec, ContainerSpec.Builder> CONTAINER = always(
+            "TaskTemplate.ContainerSpec",
+            spec -> spec.getTask().getContainer(),
+            spec -> spec.getTaskBuilder().getContainerBuilder());
 
     /** Returns a nested message that every spec has. */
     static <M, B> Part<M, B> always(

@@ -142,10 +142,14 @@ public final class ServiceTree {
         return new Tree()
                 .put("Spec", spec)
                 .some("Ports", SpecFields.PORT.list().write().apply(endpoint.getPortsList()))
-                .some("VirtualIPs", Tree.list(endpoint.getVirtualIpsList(), vip -> new Tree()
-                        .put("NetworkID", vip.getNetworkId())
-                        .put("Addr", vip.getAddr())
-                        .build()))
+                .some(
+                        "VirtualIPs",
+                        Tree.list(
+                                endpoint.getVirtualIpsList(),
+                                vip -> new Tree()
+                                        .put("NetworkID", vip.getNetworkId())
+                                        .put("Addr", vip.getAddr())
+                                        .build()))
                 .build();
     }
 

@@ -57,9 +57,11 @@ public final class Shape<M, B> {
 
     /** Adds the Name and Labels fields. */
     Shape<M, B> withAnnotations(Function<M, Annotations> get, Function<B, Annotations.Builder> getBuilder) {
-        return put("Name", Form.TEXT, message -> get.apply(message).getName(), (message, name) -> getBuilder
-                        .apply(message)
-                        .setName(name))
+        return put(
+                        "Name",
+                        Form.TEXT,
+                        message -> get.apply(message).getName(),
+                        (message, name) -> getBuilder.apply(message).setName(name))
                 .put(
                         "Labels",
                         Form.LABELS,

@@ -119,15 +119,19 @@ public final class SpecFields {
                     ReplicatedJob::getTotalCompletions,
                     ReplicatedJob.Builder::setTotalCompletions)
             .always();
-    public static final Field<List<PortConfig>> PORTS =
-            ENDPOINT.field("Ports", PORT.list(), EndpointSpec::getPortsList, (endpoint, ports) -> endpoint.clearPorts()
-                    .addAllPorts(ports));
+    public static final Field<List<PortConfig>> PORTS = ENDPOINT.field(
+            "Ports",
+            PORT.list(),
+            EndpointSpec::getPortsList,
+            (endpoint, ports) -> endpoint.clearPorts().addAllPorts(ports));
     public static final Field<ResolutionMode> ENDPOINT_MODE = ENDPOINT.field(
             "Mode", Form.word(ResolutionMode.class), EndpointSpec::getMode, EndpointSpec.Builder::setMode);
     /** The services that this service depends on. A Skep extension. */
     public static final Field<List<ServiceDependency>> DEPENDS_ON = SERVICE.field(
-            "DependsOn", DEPENDENCY.list(), ServiceSpec::getDependsOnList, (spec, dependencies) -> spec.clearDependsOn()
-                    .addAllDependsOn(dependencies));
+            "DependsOn",
+            DEPENDENCY.list(),
+            ServiceSpec::getDependsOnList,
+            (spec, dependencies) -> spec.clearDependsOn().addAllDependsOn(dependencies));
     /** The top-level Networks field of old clients. The swarm stores networks in the task template. */
     private static final Field<List<NetworkAttachmentConfig>> DEPRECATED_NETWORKS = SERVICE.field(
             "Networks",

@@ -103,9 +103,10 @@ public final class TaskFields {
                     (step, timeout) -> step.setTimeout(timeout))
             .form();
 
-    private static final Part<ResourceRequirements, ResourceRequirements.Builder> RESOURCES =
-            Part.always("TaskTemplate.Resources", spec -> spec.getTask().getResources(), spec -> spec.getTaskBuilder()
-                    .getResourcesBuilder());
+    private static final Part<ResourceRequirements, ResourceRequirements.Builder> RESOURCES = Part.always(
+            "TaskTemplate.Resources",
+            spec -> spec.getTask().getResources(),
+            spec -> spec.getTaskBuilder().getResourcesBuilder());
     private static final Part<Resources, Resources.Builder> LIMITS = Part.always(
             "TaskTemplate.Resources.Limits",
             spec -> spec.getTask().getResources().getLimits(),
@@ -120,9 +121,10 @@ public final class TaskFields {
             spec -> spec.getTask().getRestart(),
             spec -> spec.getTaskBuilder().getRestartBuilder(),
             spec -> spec.getTaskBuilder().getRestartBuilder().setCondition(RestartCondition.ANY));
-    private static final Part<Placement, Placement.Builder> PLACEMENT =
-            Part.always("TaskTemplate.Placement", spec -> spec.getTask().getPlacement(), spec -> spec.getTaskBuilder()
-                    .getPlacementBuilder());
+    private static final Part<Placement, Placement.Builder> PLACEMENT = Part.always(
+            "TaskTemplate.Placement",
+            spec -> spec.getTask().getPlacement(),
+            spec -> spec.getTaskBuilder().getPlacementBuilder());
     private static final Part<Driver, Driver.Builder> LOG = new Part<>(
             "TaskTemplate.LogDriver",
             spec -> spec.getTask().hasLogDriver(),
@@ -142,9 +144,10 @@ public final class TaskFields {
     public static final Field<Long> MEMORY_RESERVATION = RESERVATIONS.field(
             "MemoryBytes", Form.NUMBER, Resources::getMemoryBytes, Resources.Builder::setMemoryBytes);
     public static final Field<List<GenericResource>> GENERIC_RESERVATIONS = RESERVATIONS.field(
-            "GenericResources", GENERIC.list(), Resources::getGenericList, (reservations, resources) -> reservations
-                    .clearGeneric()
-                    .addAllGeneric(resources));
+            "GenericResources",
+            GENERIC.list(),
+            Resources::getGenericList,
+            (reservations, resources) -> reservations.clearGeneric().addAllGeneric(resources));
     public static final Field<Long> SWAP = RESOURCES.field(
             "SwapBytes",
             Form.NUMBER,
@@ -176,13 +179,15 @@ public final class TaskFields {
             RestartPolicy::hasWindow);
 
     public static final Field<List<String>> CONSTRAINTS = PLACEMENT.field(
-            "Constraints", Form.TEXTS, Placement::getConstraintsList, (placement, constraints) -> placement
-                    .clearConstraints()
-                    .addAllConstraints(constraints));
+            "Constraints",
+            Form.TEXTS,
+            Placement::getConstraintsList,
+            (placement, constraints) -> placement.clearConstraints().addAllConstraints(constraints));
     public static final Field<List<PlacementPreference>> PREFERENCES = PLACEMENT.field(
-            "Preferences", PREFERENCE.list(), Placement::getPreferencesList, (placement, preferences) -> placement
-                    .clearPreferences()
-                    .addAllPreferences(preferences));
+            "Preferences",
+            PREFERENCE.list(),
+            Placement::getPreferencesList,
+            (placement, preferences) -> placement.clearPreferences().addAllPreferences(preferences));
 
     /** The maximum number of replicas per node ({@code --replicas-max-per-node}). */
     public static final Field<Long> MOST_PER_NODE =
@@ -192,18 +197,23 @@ public final class TaskFields {
             PLACEMENT.field("Strategy", Form.TEXT, Placement::getStrategy, Placement.Builder::setStrategy);
 
     public static final Field<List<Platform>> PLATFORMS = PLACEMENT.field(
-            "Platforms", PLATFORM.list(), Placement::getPlatformsList, (placement, platforms) -> placement
-                    .clearPlatforms()
-                    .addAllPlatforms(platforms));
+            "Platforms",
+            PLATFORM.list(),
+            Placement::getPlatformsList,
+            (placement, platforms) -> placement.clearPlatforms().addAllPlatforms(platforms));
 
     public static final Field<String> LOG_DRIVER =
             LOG.field("Name", Form.TEXT, Driver::getName, Driver.Builder::setName);
-    public static final Field<Map<String, String>> LOG_OPTIONS =
-            LOG.field("Options", Form.LABELS, Driver::getOptionsMap, (driver, options) -> driver.clearOptions()
-                    .putAllOptions(options));
-    public static final Field<List<NetworkAttachmentConfig>> NETWORKS =
-            TASK.field("Networks", NETWORK.list(), TaskSpec::getNetworksList, (task, networks) -> task.clearNetworks()
-                    .addAllNetworks(networks));
+    public static final Field<Map<String, String>> LOG_OPTIONS = LOG.field(
+            "Options",
+            Form.LABELS,
+            Driver::getOptionsMap,
+            (driver, options) -> driver.clearOptions().putAllOptions(options));
+    public static final Field<List<NetworkAttachmentConfig>> NETWORKS = TASK.field(
+            "Networks",
+            NETWORK.list(),
+            TaskSpec::getNetworksList,
+            (task, networks) -> task.clearNetworks().addAllNetworks(networks));
     public static final Field<Long> FORCE_UPDATE = TASK.field(
                     "ForceUpdate", Form.COUNT, TaskSpec::getForceUpdate, TaskSpec.Builder::setForceUpdate)
             .always();

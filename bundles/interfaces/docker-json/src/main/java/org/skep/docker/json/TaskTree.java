@@ -34,27 +34,45 @@ public final class TaskTree {
                 .some("PreStartStep", (long) task.getPreStartStep())
                 .some("NodeID", task.getNodeId())
                 .some("GenericResources", Tree.list(task.getAssignedGenericResourcesList(), TaskFields.GENERIC.write()))
-                .has(task.hasJobIteration(), "JobIteration", task.getJobIteration(), iteration -> new Tree()
-                        .some("Index", iteration.getIndex())
-                        .build())
-                .has(task.hasCrashLoop(), "CrashLoop", task.getCrashLoop(), crashLoop -> new Tree()
-                        .put("Failures", crashLoop.getFailures())
-                        .put("NextTry", Tree.time(crashLoop.getNextTry()))
-                        .build())
-                .has(task.hasRelocation(), "Relocation", task.getRelocation(), relocation -> new Tree()
-                        .put("NodeID", relocation.getNodeId())
-                        .build())
+                .has(
+                        task.hasJobIteration(),
+                        "JobIteration",
+                        task.getJobIteration(),
+                        iteration ->
+                                new Tree().some("Index", iteration.getIndex()).build())
+                .has(
+                        task.hasCrashLoop(),
+                        "CrashLoop",
+                        task.getCrashLoop(),
+                        crashLoop -> new Tree()
+                                .put("Failures", crashLoop.getFailures())
+                                .put("NextTry", Tree.time(crashLoop.getNextTry()))
+                                .build())
+                .has(
+                        task.hasRelocation(),
+                        "Relocation",
+                        task.getRelocation(),
+                        relocation ->
+                                new Tree().put("NodeID", relocation.getNodeId()).build())
                 .put("Status", status(task.getStatus()))
                 .put("DesiredState", Tree.word(task.getDesiredState()))
-                .some("NetworksAttachments", Tree.list(task.getNetworksList(), attachment -> new Tree()
-                        .put("Network", NetworkTree.inTask(attachment.getNetwork()))
-                        .put("Addresses", List.copyOf(attachment.getAddressesList()))
-                        .build()))
-                .some("Volumes", Tree.list(task.getVolumesList(), volume -> new Tree()
-                        .put("ID", volume.getId())
-                        .put("Source", volume.getSource())
-                        .put("Target", volume.getTarget())
-                        .build()))
+                .some(
+                        "NetworksAttachments",
+                        Tree.list(
+                                task.getNetworksList(),
+                                attachment -> new Tree()
+                                        .put("Network", NetworkTree.inTask(attachment.getNetwork()))
+                                        .put("Addresses", List.copyOf(attachment.getAddressesList()))
+                                        .build()))
+                .some(
+                        "Volumes",
+                        Tree.list(
+                                task.getVolumesList(),
+                                volume -> new Tree()
+                                        .put("ID", volume.getId())
+                                        .put("Source", volume.getSource())
+                                        .put("Target", volume.getTarget())
+                                        .build()))
                 .build();
     }
 
@@ -64,11 +82,15 @@ public final class TaskTree {
                 .put("State", Tree.word(status.getState()))
                 .some("Message", status.getMessage())
                 .some("Err", status.getErr())
-                .has(status.hasContainer(), "ContainerStatus", status.getContainer(), container -> new Tree()
-                        .put("ContainerID", container.getContainerId())
-                        .put("PID", container.getPid())
-                        .put("ExitCode", container.getExitCode())
-                        .build())
+                .has(
+                        status.hasContainer(),
+                        "ContainerStatus",
+                        status.getContainer(),
+                        container -> new Tree()
+                                .put("ContainerID", container.getContainerId())
+                                .put("PID", container.getPid())
+                                .put("ExitCode", container.getExitCode())
+                                .build())
                 .put(
                         "PortStatus",
                         new Tree()

@@ -19,8 +19,10 @@ public final class VolumeTree {
             .withAnnotations(VolumeSpec::getAnnotations, VolumeSpec.Builder::getAnnotationsBuilder)
             .requestOnly(
                     "Driver", Form.TEXT, (spec, name) -> spec.getDriverBuilder().setName(name))
-            .requestOnly("DriverOpts", Form.LABELS, (spec, options) -> spec.getDriverBuilder()
-                    .putAllOptions(options))
+            .requestOnly(
+                    "DriverOpts",
+                    Form.LABELS,
+                    (spec, options) -> spec.getDriverBuilder().putAllOptions(options))
             .unsupported("ClusterVolumeSpec");
 
     private VolumeTree() {}

@@ -92,8 +92,9 @@ class ObjectRoundTripTest {
                         spec(NodeTree.of(Node.newBuilder().setSpec(node).build())), NodeSpec.getDefaultInstance()));
 
         NetworkSpec.Builder network = any(seed, NetworkSpec.getDefaultInstance()).toBuilder();
-        network.getIpamBuilder().getConfigsBuilderList().forEach(config4 -> config4.setFamilyValue(4)
-                .setSubnet("10.1.0.0/24"));
+        network.getIpamBuilder()
+                .getConfigsBuilderList()
+                .forEach(config4 -> config4.setFamilyValue(4).setSubnet("10.1.0.0/24"));
         assertSame(
                 network.build(),
                 NetworkTree.spec(json(

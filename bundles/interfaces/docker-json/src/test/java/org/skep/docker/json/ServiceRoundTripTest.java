@@ -81,10 +81,12 @@ class ServiceRoundTripTest {
         for (ServiceSpec before : List.of(present, sparse())) {
             assertChanges(before, spec -> spec.getAnnotationsBuilder().putLabels("new", "label"));
             assertChanges(before, spec -> spec.getTaskBuilder().clearPlacement());
-            assertChanges(before, spec -> spec.getTaskBuilder()
-                    .getContainerBuilder()
-                    .clearArgs()
-                    .addArgs("new"));
+            assertChanges(
+                    before,
+                    spec -> spec.getTaskBuilder()
+                            .getContainerBuilder()
+                            .clearArgs()
+                            .addArgs("new"));
         }
     }
 

@@ -38,12 +38,11 @@ record NodeStatusRules(Node node, Supplier<Optional<DrainState>> drain) {
             return new Status(
                     Kind.BAD, Status.capitalized(status.getState()), details, "check the host, its network and skepd");
         }
-        Status availability =
-                switch (node.getSpec().getAvailability()) {
-                    case DRAIN -> drain.get().map(this::ofDrain).orElse(new Status(Kind.IDLE, "Accepts no tasks"));
-                    case PAUSE -> new Status(Kind.IDLE, "Paused");
-                    default -> new Status(Kind.GOOD, "Ready");
-                };
+        Status availability = switch (node.getSpec().getAvailability()) {
+            case DRAIN -> drain.get().map(this::ofDrain).orElse(new Status(Kind.IDLE, "Accepts no tasks"));
+            case PAUSE -> new Status(Kind.IDLE, "Paused");
+            default -> new Status(Kind.GOOD, "Ready");
+        };
         return findFault()
                 .map(fault -> new Status(
                         Kind.BAD,

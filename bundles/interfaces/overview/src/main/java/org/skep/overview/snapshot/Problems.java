@@ -40,8 +40,9 @@ public final class Problems {
             problem.put("node", Map.of("id", node.id(), "name", node.text("name")));
             problem.put("since", down.contains(node.id()) ? node.number("since") : 0);
         });
-        snapshot.objects("services").stream().filter(Problems::isBad).forEach(service -> problems.add(service)
-                .put("service", service.text("name")));
+        snapshot.objects("services").stream()
+                .filter(Problems::isBad)
+                .forEach(service -> problems.add(service).put("service", service.text("name")));
         return problems.found;
     }
 
@@ -72,13 +73,12 @@ public final class Problems {
 
     private Map<String, Object> add(SnapshotObject object) {
         SnapshotObject status = object.object("status");
-        String summary =
-                switch (status.text("label")) {
-                    case "Crash loop" -> "is in a crash loop";
-                    case "Drain blocked" -> "is blocked";
-                    case "Failed" -> "has failed";
-                    default -> "is " + status.text("label").toLowerCase(Locale.ROOT);
-                };
+        String summary = switch (status.text("label")) {
+            case "Crash loop" -> "is in a crash loop";
+            case "Drain blocked" -> "is blocked";
+            case "Failed" -> "has failed";
+            default -> "is " + status.text("label").toLowerCase(Locale.ROOT);
+        };
         return add(object.id(), summary, status.list("details"), status.text("remedy"));
     }
 

@@ -58,12 +58,11 @@ final class TaskView {
             return isDesired(task) ? new Status(Kind.GOOD, "Running") : new Status(Kind.MOVING, "Stopping");
         }
         boolean stuck = slot.filter(current -> current.phase() == Phase.STUCK).isPresent();
-        Kind kind =
-                switch (state) {
-                    case FAILED, REJECTED, ORPHANED -> Kind.BAD;
-                    case COMPLETE, SHUTDOWN -> Kind.IDLE;
-                    default -> stuck ? Kind.BAD : Kind.MOVING;
-                };
+        Kind kind = switch (state) {
+            case FAILED, REJECTED, ORPHANED -> Kind.BAD;
+            case COMPLETE, SHUTDOWN -> Kind.IDLE;
+            default -> stuck ? Kind.BAD : Kind.MOVING;
+        };
         String suffix = stuck && state.getNumber() < TaskState.RUNNING_VALUE ? ", stuck" : "";
         return new Status(
                 kind,

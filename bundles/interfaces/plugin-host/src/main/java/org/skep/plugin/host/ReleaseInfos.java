@@ -23,15 +23,14 @@ final class ReleaseInfos {
 
     private static ReleaseInfo of(Revision revision) {
         StackRelease release = revision.getRelease();
-        ReleaseInfo.Result result =
-                switch (release.getResult()) {
-                    case IN_PROGRESS -> ReleaseInfo.Result.IN_PROGRESS;
-                    case SUCCEEDED -> ReleaseInfo.Result.SUCCEEDED;
-                    case FAILED -> ReleaseInfo.Result.FAILED;
-                    case ROLLED_BACK -> ReleaseInfo.Result.ROLLED_BACK;
-                    case SUPERSEDED, ABORTED -> ReleaseInfo.Result.SUPERSEDED;
-                    case UNKNOWN, UNRECOGNIZED -> ReleaseInfo.Result.UNKNOWN;
-                };
+        ReleaseInfo.Result result = switch (release.getResult()) {
+            case IN_PROGRESS -> ReleaseInfo.Result.IN_PROGRESS;
+            case SUCCEEDED -> ReleaseInfo.Result.SUCCEEDED;
+            case FAILED -> ReleaseInfo.Result.FAILED;
+            case ROLLED_BACK -> ReleaseInfo.Result.ROLLED_BACK;
+            case SUPERSEDED, ABORTED -> ReleaseInfo.Result.SUPERSEDED;
+            case UNKNOWN, UNRECOGNIZED -> ReleaseInfo.Result.UNKNOWN;
+        };
         return new ReleaseInfo(
                 Revisions.stackOf(revision),
                 revision.getNumber(),

@@ -150,13 +150,12 @@ record StoredServiceInfo(Service service, View view, Instant now) implements Ser
     }
 
     private static RunInfo toRunInfo(JobRun run) {
-        RunInfo.State state =
-                switch (run.getState()) {
-                    case RUNNING -> RunInfo.State.RUNNING;
-                    case SUCCEEDED -> RunInfo.State.SUCCEEDED;
-                    case FAILED -> RunInfo.State.FAILED;
-                    case STOPPED, UNRECOGNIZED -> RunInfo.State.STOPPED;
-                };
+        RunInfo.State state = switch (run.getState()) {
+            case RUNNING -> RunInfo.State.RUNNING;
+            case SUCCEEDED -> RunInfo.State.SUCCEEDED;
+            case FAILED -> RunInfo.State.FAILED;
+            case STOPPED, UNRECOGNIZED -> RunInfo.State.STOPPED;
+        };
         return new RunInfo(
                 run.getNumber(),
                 run.getTrigger(),

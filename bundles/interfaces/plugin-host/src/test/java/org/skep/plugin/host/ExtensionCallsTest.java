@@ -114,11 +114,14 @@ class ExtensionCallsTest {
         swarm.update(tx -> tx.put(NOTES, "a", new Note("mine")));
 
         assertThat(swarm("org.skep.note").view().resources(NOTES)).isEmpty();
-        assertRefused("FORBIDDEN", "cannot change the resource", () -> control.leader()
-                .call(stub -> stub.commitPluginTransaction(PluginTransaction.newBuilder()
-                        .setOwner("org.example")
-                        .addWrites(PluginWrite.newBuilder().setDelete(OWNER + "/note/a"))
-                        .build())));
+        assertRefused(
+                "FORBIDDEN",
+                "cannot change the resource",
+                () -> control.leader()
+                        .call(stub -> stub.commitPluginTransaction(PluginTransaction.newBuilder()
+                                .setOwner("org.example")
+                                .addWrites(PluginWrite.newBuilder().setDelete(OWNER + "/note/a"))
+                                .build())));
         assertThat(swarm.localView().get(NOTES, "a")).contains(new Note("mine"));
         assertThat(control.plugins().status("notes").getResources()).isEqualTo(1);
     }
@@ -170,16 +173,23 @@ class ExtensionCallsTest {
 
     @Test
     void invalidSettingChangesNothing() throws Exception {
-        assertRefused("INVALID_SETTING", "one of size, url", () -> control.leader()
-                .call(leader -> leader.setPluginSettings(
-                        settings().putValues("size", "7").addResets("other").build())));
+        assertRefused(
+                "INVALID_SETTING",
+                "one of size, url",
+                () -> control.leader()
+                        .call(leader -> leader.setPluginSettings(settings()
+                                .putValues("size", "7")
+                                .addResets("other")
+                                .build())));
         assertThatThrownBy(() -> control.leader()
                         .call(leader -> leader.setPluginSettings(
                                 settings().putValues("url", "confidential text").build())))
                 .hasMessageContaining("rejected the value of url")
                 .hasMessageNotContaining("confidential");
         assertRefused(
-                "FORBIDDEN", "needs the role admin", () -> user(Role.OPERATOR).run(() -> {
+                "FORBIDDEN",
+                "needs the role admin",
+                () -> user(Role.OPERATOR).run(() -> {
                     control.leader()
                             .call(leader -> leader.setPluginSettings(
                                     settings().putValues("size", "7").build()));
@@ -197,11 +207,16 @@ class ExtensionCallsTest {
         removed.update(tx -> tx.put(NOTES, "a", new Note("old")));
         swarm.update(tx -> tx.put(NOTES, "a", new Note("mine")));
 
-        assertRefused(ErrorCodes.IN_USE, "running on the leader", () -> control.leader()
-                .call(leader -> leader.purgePlugin(
-                        PurgePluginRequest.newBuilder().setPlugin(OWNER).build())));
         assertRefused(
-                "FORBIDDEN", "needs the role admin", () -> user(Role.OPERATOR).run(() -> {
+                ErrorCodes.IN_USE,
+                "running on the leader",
+                () -> control.leader()
+                        .call(leader -> leader.purgePlugin(
+                                PurgePluginRequest.newBuilder().setPlugin(OWNER).build())));
+        assertRefused(
+                "FORBIDDEN",
+                "needs the role admin",
+                () -> user(Role.OPERATOR).run(() -> {
                     control.leader()
                             .call(leader -> leader.purgePlugin(PurgePluginRequest.newBuilder()
                                     .setPlugin("org.skep.note")
@@ -215,10 +230,13 @@ class ExtensionCallsTest {
 
         assertThat(removed.view().resources(NOTES)).isEmpty();
         assertThat(swarm.view().get(NOTES, "a")).contains(new Note("mine"));
-        assertRefused(ErrorCodes.NOT_FOUND, "no data is stored", () -> control.leader()
-                .call(leader -> leader.purgePlugin(PurgePluginRequest.newBuilder()
-                        .setPlugin("org.skep.note")
-                        .build())));
+        assertRefused(
+                ErrorCodes.NOT_FOUND,
+                "no data is stored",
+                () -> control.leader()
+                        .call(leader -> leader.purgePlugin(PurgePluginRequest.newBuilder()
+                                .setPlugin("org.skep.note")
+                                .build())));
     }
 
     @Test

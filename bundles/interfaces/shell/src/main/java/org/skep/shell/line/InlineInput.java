@@ -53,8 +53,7 @@ public final class InlineInput {
             int kept = source.get(0).text().matches("echo|printf") ? 1 : 0;
             if (kept < source.size()
                     && (kept == 1 ? !PipeFilter.NAMES.containsAll(receivers) : receivers.contains("secret"))) {
-                hidden.set(
-                        source.get(kept).start(), source.get(source.size() - 1).end());
+                hidden.set(source.get(kept).start(), source.getLast().end());
             }
         }
         return hidden;

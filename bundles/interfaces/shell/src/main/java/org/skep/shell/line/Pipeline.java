@@ -65,7 +65,7 @@ public record Pipeline(Condition condition, List<List<ShellWord>> stages, Option
     }
 
     public int end() {
-        List<ShellWord> last = stages.get(stages.size() - 1);
-        return last.get(last.size() - 1).end();
+        List<ShellWord> last = stages.getLast();
+        return last.getLast().end();
     }
 }

@@ -83,8 +83,7 @@ final class ShellLexer {
     }
 
     private boolean requiresCommand() {
-        String operator =
-                tokens.isEmpty() ? null : tokens.get(tokens.size() - 1).operator();
+        String operator = tokens.isEmpty() ? null : tokens.getLast().operator();
         return operator != null && !ShellLine.SEPARATORS.contains(operator);
     }
 

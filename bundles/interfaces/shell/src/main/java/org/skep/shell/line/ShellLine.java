@@ -147,9 +147,8 @@ public record ShellLine(String text, List<Pipeline> pipelines, Map<HereDocument,
                 piped = token.operator().equals("|");
             }
         }
-        boolean insideWord = !words.isEmpty() && words.get(words.size() - 1).end() == text.length();
-        ShellWord current =
-                insideWord ? words.remove(words.size() - 1) : new ShellWord("", text.length(), text.length());
+        boolean insideWord = !words.isEmpty() && words.getLast().end() == text.length();
+        ShellWord current = insideWord ? words.removeLast() : new ShellWord("", text.length(), text.length());
         return new PartialCommand(words.stream().map(ShellWord::text).toList(), current, piped);
     }
 

@@ -14,7 +14,7 @@ final class UnsupportedSyntax {
 
     /** Whether the lines after this command may be a block or a command substitution. */
     static boolean mayStartBlock(List<String> raw) {
-        return KEYWORD.matcher(raw.get(0)).matches() || raw.get(raw.size() - 1).matches(".*[({]");
+        return KEYWORD.matcher(raw.get(0)).matches() || raw.getLast().matches(".*[({]");
     }
 
     /** @param raw the words of a command, including their quotes */

@@ -52,7 +52,7 @@ public record Variables(Map<String, String> values, boolean enabled) {
                 List<ShellWord> words = Pipeline.command(stage);
                 if (enabled
                         && isWatchOfOneWord(words)
-                        && line.raw(words.get(words.size() - 1)).contains("${")) {
+                        && line.raw(words.getLast()).contains("${")) {
                     throw ShellLine.syntaxError(
                             "a quoted command line of watch cannot contain variables",
                             "pass the command as separate words");

@@ -107,7 +107,7 @@ public final class OutcomeRenderer {
     private static List<Outcome> mergeObjects(List<Outcome> outcomes) {
         List<Outcome> merged = new ArrayList<>();
         for (Outcome outcome : outcomes) {
-            Outcome last = merged.isEmpty() ? null : merged.get(merged.size() - 1);
+            Outcome last = merged.isEmpty() ? null : merged.getLast();
             if (last instanceof Outcome.Objects before
                     && outcome instanceof Outcome.Objects next
                     && before.format().equals(next.format())) {

@@ -12,8 +12,9 @@ public final class ScreenPainter {
     /** @param text the new contents, truncated to the size of the screen */
     public static void show(String text, Screen screen, PrintStream out) {
         StringBuilder frame = new StringBuilder("\u001b[H\u001b[2J");
-        text.lines().limit(Math.max(1, screen.height() - 1)).forEach(row -> frame.append(truncate(row, screen.width()))
-                .append('\n'));
+        text.lines()
+                .limit(Math.max(1, screen.height() - 1))
+                .forEach(row -> frame.append(truncate(row, screen.width())).append('\n'));
         out.print(frame);
         out.flush();
     }

@@ -142,7 +142,7 @@ final class TerminalTable {
     }
 
     private int excess() {
-        LaidOutColumn last = columns.get(columns.size() - 1);
+        LaidOutColumn last = columns.getLast();
         return columns.stream().mapToInt(this::padded).sum() - padded(last) + last.width - screen.width();
     }
 

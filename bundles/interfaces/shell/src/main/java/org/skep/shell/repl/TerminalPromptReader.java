@@ -60,8 +60,8 @@ public record TerminalPromptReader(Terminal terminal) implements PromptReader {
             line = readPastedLine(reader);
         }
         List<String> lines = text.toString().lines().collect(Collectors.toCollection(ArrayList::new));
-        while (!lines.isEmpty() && lines.get(lines.size() - 1).isEmpty()) {
-            lines.remove(lines.size() - 1);
+        while (!lines.isEmpty() && lines.getLast().isEmpty()) {
+            lines.removeLast();
         }
         if (lines.size() <= 1) {
             return String.join("", lines);

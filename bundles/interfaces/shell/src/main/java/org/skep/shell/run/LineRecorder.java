@@ -82,13 +82,12 @@ record LineRecorder(CommandIndex index) {
     private static String join(ShellLine line, Function<Pipeline, String> describe) {
         StringBuilder text = new StringBuilder();
         for (Pipeline pipeline : line.pipelines()) {
-            String operator =
-                    switch (pipeline.condition()) {
-                        case ALWAYS -> "; ";
-                        case NEXT_LINE -> "\n";
-                        case AFTER_SUCCESS -> " && ";
-                        case AFTER_FAILURE -> " || ";
-                    };
+            String operator = switch (pipeline.condition()) {
+                case ALWAYS -> "; ";
+                case NEXT_LINE -> "\n";
+                case AFTER_SUCCESS -> " && ";
+                case AFTER_FAILURE -> " || ";
+            };
             text.append(text.isEmpty() ? "" : operator).append(describe.apply(pipeline));
         }
         return text.toString();

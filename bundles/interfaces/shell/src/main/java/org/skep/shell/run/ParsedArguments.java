@@ -35,10 +35,11 @@ record ParsedArguments(List<ShellWord> words, CommandModel model, ParseResult pa
 
     /** Returns the arguments whose value is the word, or is attached to a flag in the word. */
     Stream<ArgSpec> receivers(ShellWord word) {
-        return arguments().filter(argument -> argument.originalStringValues().stream()
-                .anyMatch(value -> word.text().equals(value)
-                        || word.text().startsWith("-")
-                                && !value.isEmpty()
-                                && word.text().endsWith(value)));
+        return arguments()
+                .filter(argument -> argument.originalStringValues().stream()
+                        .anyMatch(value -> word.text().equals(value)
+                                || word.text().startsWith("-")
+                                        && !value.isEmpty()
+                                        && word.text().endsWith(value)));
     }
 }

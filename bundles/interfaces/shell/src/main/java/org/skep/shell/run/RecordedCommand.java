@@ -50,8 +50,7 @@ record RecordedCommand(CommandModel model, ParseResult parsed) {
                 .orElse(option.longestName());
         List<String> values = option.originalStringValues();
         if (values.isEmpty() || option.typeInfo().isBoolean()) {
-            return List.of(
-                    values.isEmpty() || Boolean.parseBoolean(values.get(values.size() - 1)) ? name : name + "=false");
+            return List.of(values.isEmpty() || Boolean.parseBoolean(values.getLast()) ? name : name + "=false");
         }
         return values.stream()
                 .map(value -> name + (option.arity().min() == 0 ? "=" : " ") + describe(option, value))

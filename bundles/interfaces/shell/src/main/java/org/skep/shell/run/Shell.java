@@ -100,12 +100,11 @@ public final class Shell implements Interpreter {
                 session.err().print("The remaining lines have not run.\n");
                 break;
             }
-            boolean shouldRun =
-                    switch (pipeline.condition()) {
-                        case ALWAYS, NEXT_LINE -> true;
-                        case AFTER_SUCCESS -> status == 0;
-                        case AFTER_FAILURE -> status != 0;
-                    };
+            boolean shouldRun = switch (pipeline.condition()) {
+                case ALWAYS, NEXT_LINE -> true;
+                case AFTER_SUCCESS -> status == 0;
+                case AFTER_FAILURE -> status != 0;
+            };
             if (shouldRun) {
                 status = runAudited(pipeline, session);
             }

@@ -140,7 +140,7 @@ final class SshServerFactory {
         @Override
         public UserAuthPublicKey createUserAuth(ServerSession session) {
             return new UserAuthPublicKey() {
-                /** MINA refuses an expired certificate before it calls the authenticator, which records the reason. */
+                /* MINA refuses an expired certificate before it calls the authenticator, which records the reason. */
                 @Override
                 public Boolean doAuth(Buffer buffer, boolean init) throws Exception {
                     Buffer request = new ByteArrayBuffer(buffer.getCompactData());

@@ -135,7 +135,7 @@ class PooledCommandTest {
                 return null;
             }
             created.add(factory.get());
-            return created.get(created.size() - 1);
+            return created.getLast();
         }
 
         @Override

@@ -167,9 +167,10 @@ class ShellLineTest {
                     .collect(Collectors.joining());
             ShellLine.parsePartial(text);
             try {
-                ShellLine.parse(text).pipelines().forEach(pipeline -> assertThat(pipeline.stages())
-                        .isNotEmpty()
-                        .doesNotContain(List.of()));
+                ShellLine.parse(text)
+                        .pipelines()
+                        .forEach(pipeline ->
+                                assertThat(pipeline.stages()).isNotEmpty().doesNotContain(List.of()));
             } catch (SkepException e) {
                 assertThat(ShellLine.isSyntaxError(e)).isTrue();
             }

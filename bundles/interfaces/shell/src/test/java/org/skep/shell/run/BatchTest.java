@@ -134,8 +134,9 @@ class BatchTest {
     void inputReachesNoLog(String script) throws InterruptedException {
         Result result = batch("-e --keep-going --var V=hunter2", script);
 
-        assertThat(session.auditEvents).hasSizeGreaterThan(1).noneMatch(event -> event.toString()
-                .contains("hunter2"));
+        assertThat(session.auditEvents)
+                .hasSizeGreaterThan(1)
+                .noneMatch(event -> event.toString().contains("hunter2"));
         assertThat(result.out() + result.err()).doesNotContain("hunter2");
     }
 

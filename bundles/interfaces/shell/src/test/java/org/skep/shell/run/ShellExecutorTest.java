@@ -37,9 +37,10 @@ class ShellExecutorTest {
         assertThat(run("echo", "a; node ls | wc", "it's")).isZero();
 
         assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo("a; node ls | wc it's\n");
-        assertThat(session.auditEvents).singleElement().satisfies(event -> assertThat(event.fields())
-                .containsEntry("user", "bob")
-                .containsEntry("origin", "127.0.0.1:5"));
+        assertThat(session.auditEvents)
+                .singleElement()
+                .satisfies(event ->
+                        assertThat(event.fields()).containsEntry("user", "bob").containsEntry("origin", "127.0.0.1:5"));
     }
 
     @Test

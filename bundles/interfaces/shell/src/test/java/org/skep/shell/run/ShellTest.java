@@ -312,8 +312,9 @@ class ShellTest {
     void interruptionEndsTheWholeLine() {
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> session.run("service logs; echo never")).isInstanceOf(InterruptedException.class);
-        assertThat(session.auditEvents).singleElement().satisfies(event -> assertThat(event.fields())
-                .containsEntry("result", "interrupted"));
+        assertThat(session.auditEvents)
+                .singleElement()
+                .satisfies(event -> assertThat(event.fields()).containsEntry("result", "interrupted"));
     }
 
     @Test

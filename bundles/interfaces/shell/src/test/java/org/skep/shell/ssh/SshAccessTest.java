@@ -223,8 +223,10 @@ class SshAccessTest extends SshServerSetup {
         eventually("the first output arrives", () -> out.size() > 0);
         server.close();
         eventually("the command has ended", () -> commands.calls.contains("logs ended"));
-        eventually("no thread is left", () -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().equals("skep-ssh-local")));
+        eventually(
+                "no thread is left",
+                () -> Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread -> thread.getName().equals("skep-ssh-local")));
     }
 
     @Test

@@ -38,33 +38,40 @@ class SshPromptTest extends SshServerSetup {
             channel.setOut(out);
             channel.setRedirectErrorStream(true);
             channel.open().verify(60, TimeUnit.SECONDS);
-            eventually("the prompt appears", () -> out.toString(StandardCharsets.UTF_8)
-                    .contains("swarm> "));
+            eventually(
+                    "the prompt appears",
+                    () -> out.toString(StandardCharsets.UTF_8).contains("swarm> "));
             var in = channel.getInvertedIn();
             in.write("node l\t\r".getBytes(StandardCharsets.UTF_8));
             in.flush();
-            eventually("the table is printed", () -> out.toString(StandardCharsets.UTF_8)
-                    .contains("HOSTNAME"));
+            eventually(
+                    "the table is printed",
+                    () -> out.toString(StandardCharsets.UTF_8).contains("HOSTNAME"));
             in.write("service logs\r".getBytes(StandardCharsets.UTF_8));
             in.flush();
-            eventually("the log lines arrive", () -> out.toString(StandardCharsets.UTF_8)
-                    .contains("line 2"));
+            eventually(
+                    "the log lines arrive",
+                    () -> out.toString(StandardCharsets.UTF_8).contains("line 2"));
             in.write(3);
             in.flush();
-            eventually("the command is interrupted", () -> out.toString(StandardCharsets.UTF_8)
-                    .contains("Interrupted"));
+            eventually(
+                    "the command is interrupted",
+                    () -> out.toString(StandardCharsets.UTF_8).contains("Interrupted"));
             in.write(("echo " + "x".repeat(20_000) + "\r").getBytes(StandardCharsets.UTF_8));
             in.flush();
-            eventually("the long line is rejected", () -> out.toString(StandardCharsets.UTF_8)
-                    .contains("too long to type"));
+            eventually(
+                    "the long line is rejected",
+                    () -> out.toString(StandardCharsets.UTF_8).contains("too long to type"));
             in.write(("wc <<EOF\r" + ("y".repeat(47) + "\r").repeat(100) + "EOF\r").getBytes(StandardCharsets.UTF_8));
             in.flush();
-            eventually("the here-document is counted", () -> out.toString(StandardCharsets.UTF_8)
-                    .contains("4800"));
+            eventually(
+                    "the here-document is counted",
+                    () -> out.toString(StandardCharsets.UTF_8).contains("4800"));
             in.write("swarm join --token hunter2\r".getBytes(StandardCharsets.UTF_8));
             in.flush();
-            eventually("the join command has run", () -> out.toString(StandardCharsets.UTF_8)
-                    .contains("joined"));
+            eventually(
+                    "the join command has run",
+                    () -> out.toString(StandardCharsets.UTF_8).contains("joined"));
             in.write(4);
             in.flush();
             channel.waitFor(EnumSet.of(ClientChannelEvent.CLOSED), Duration.ofMinutes(1));
@@ -165,8 +172,9 @@ class SshPromptTest extends SshServerSetup {
             channel.open().verify(60, TimeUnit.SECONDS);
             eventually("the program runs", () -> text(out).contains("go\n"));
         }
-        eventually("the program has ended", () -> Files.readString(state.resolve("log/audit.log"))
-                .contains("\"command\":\"program\""));
+        eventually(
+                "the program has ended",
+                () -> Files.readString(state.resolve("log/audit.log")).contains("\"command\":\"program\""));
     }
 
     @Test

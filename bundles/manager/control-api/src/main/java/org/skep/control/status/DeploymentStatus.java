@@ -33,8 +33,9 @@ public record DeploymentStatus(
     /** Whether every cause is a task that started and then exited with an error, and no other service is blocked. */
     public boolean onlyProgramsFailed() {
         return waiting.isEmpty()
-                && causes.stream().allMatch(cause -> cause.failedTask()
-                        .filter(task -> TaskStatuses.exitCode(task).isPresent())
-                        .isPresent());
+                && causes.stream()
+                        .allMatch(cause -> cause.failedTask()
+                                .filter(task -> TaskStatuses.exitCode(task).isPresent())
+                                .isPresent());
     }
 }

@@ -166,9 +166,11 @@ public final class DeploymentTracker {
 
     /** Returns the tracked services that depend on the given service with this condition. */
     private Stream<ServiceState> dependents(ServiceState snapshot, Condition condition) {
-        return trackers.values().stream().map(ServiceTracker::serviceState).filter(other -> dependencies(other)
-                .anyMatch(dependency -> dependency.getCondition() == condition
-                        && dependency.getService().equals(snapshot.name())));
+        return trackers.values().stream()
+                .map(ServiceTracker::serviceState)
+                .filter(other -> dependencies(other)
+                        .anyMatch(dependency -> dependency.getCondition() == condition
+                                && dependency.getService().equals(snapshot.name())));
     }
 
     /** Includes the indirect dependencies whose pre-start steps hold the service back. */

@@ -16,16 +16,15 @@ public record MoveText(String name, VolumeMove move) {
     }
 
     private String describe(String transferred) {
-        String phase =
-                switch (move.getPhase()) {
-                    case QUEUED, UNRECOGNIZED -> "preparing";
-                    case COPYING -> "copying " + transferred + DecimalSize.print(move.getTotalBytes());
-                    case STOPPING_TASKS -> "stopping the tasks";
-                    case COPYING_CHANGES -> "copying the changes";
-                    case REMOVING_SOURCE -> "starting the tasks";
-                    case COMPLETED -> "moved";
-                    case FAILED -> "failed";
-                };
+        String phase = switch (move.getPhase()) {
+            case QUEUED, UNRECOGNIZED -> "preparing";
+            case COPYING -> "copying " + transferred + DecimalSize.print(move.getTotalBytes());
+            case STOPPING_TASKS -> "stopping the tasks";
+            case COPYING_CHANGES -> "copying the changes";
+            case REMOVING_SOURCE -> "starting the tasks";
+            case COMPLETED -> "moved";
+            case FAILED -> "failed";
+        };
         return "volume " + name + ": " + phase;
     }
 }

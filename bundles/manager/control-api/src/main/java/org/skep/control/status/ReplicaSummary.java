@@ -14,17 +14,15 @@ public record ReplicaSummary(String text) {
         long completed = counts.getCompleted();
         long nodeCount = counts.getNodes();
         long maxPerNode = spec.getTask().getPlacement().getMaxReplicas();
-        String text =
-                switch (spec.getModeCase()) {
-                    case GLOBAL -> running + "/" + nodeCount;
-                    case REPLICATED_JOB ->
-                        running + "/" + spec.getReplicatedJob().getMaxConcurrent() + maxPerNodeSuffix(maxPerNode)
-                                + completedSuffix(
-                                        completed, spec.getReplicatedJob().getTotalCompletions());
-                    case GLOBAL_JOB ->
-                        running + "/" + Math.max(0, nodeCount - completed) + completedSuffix(completed, nodeCount);
-                    default -> running + "/" + spec.getReplicated().getReplicas() + maxPerNodeSuffix(maxPerNode);
-                };
+        String text = switch (spec.getModeCase()) {
+            case GLOBAL -> running + "/" + nodeCount;
+            case REPLICATED_JOB ->
+                running + "/" + spec.getReplicatedJob().getMaxConcurrent() + maxPerNodeSuffix(maxPerNode)
+                        + completedSuffix(completed, spec.getReplicatedJob().getTotalCompletions());
+            case GLOBAL_JOB ->
+                running + "/" + Math.max(0, nodeCount - completed) + completedSuffix(completed, nodeCount);
+            default -> running + "/" + spec.getReplicated().getReplicas() + maxPerNodeSuffix(maxPerNode);
+        };
         return new ReplicaSummary(ProgramHistory.isOutdated(service) ? text + " (earlier version)" : text);
     }
 

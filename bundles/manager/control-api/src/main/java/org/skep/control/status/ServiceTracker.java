@@ -129,15 +129,14 @@ final class ServiceTracker {
             return stateOfCheckedUpdate(required);
         }
         boolean up = required.healthy() ? serviceState.complete() : serviceState.started();
-        boolean reached =
-                switch (goal) {
-                    case TASK_STARTING -> hasTaskAtOrPast(TaskState.STARTING);
-                    case TASK_STARTED -> hasTaskAtOrPast(TaskState.RUNNING);
-                    case UPDATED -> !serviceState.updating() && !serviceState.paused();
-                    case CONVERGED -> up && !serviceState.updating() && !serviceState.paused();
-                    case CHANGED, ROLLED_BACK -> up && !serviceState.paused() || hasOnlyEarlierShortage();
-                    case RUNNING, DEPENDENCY -> up;
-                };
+        boolean reached = switch (goal) {
+            case TASK_STARTING -> hasTaskAtOrPast(TaskState.STARTING);
+            case TASK_STARTED -> hasTaskAtOrPast(TaskState.RUNNING);
+            case UPDATED -> !serviceState.updating() && !serviceState.paused();
+            case CONVERGED -> up && !serviceState.updating() && !serviceState.paused();
+            case CHANGED, ROLLED_BACK -> up && !serviceState.paused() || hasOnlyEarlierShortage();
+            case RUNNING, DEPENDENCY -> up;
+        };
         if (reached && (!required.completed() || serviceState.finished())) {
             return monitorLeft.isZero() ? State.SUCCEEDED : State.VERIFYING;
         }

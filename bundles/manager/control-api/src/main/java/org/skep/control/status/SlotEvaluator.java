@@ -57,7 +57,7 @@ final class SlotEvaluator {
 
     private static final Comparator<Task> OLDEST_FIRST = Comparator.<Task, Instant>comparing(
                     task -> Times.instant(task.getMeta().getCreatedAt()))
-            .thenComparing(task -> task.getMeta().getVersion().getIndex())
+            .thenComparingLong(task -> task.getMeta().getVersion().getIndex())
             .thenComparing(Task::getId);
 
     private final Service service;
@@ -116,7 +116,7 @@ final class SlotEvaluator {
         List<Task> currentTasks = newestFirst.stream().filter(this::isCurrent).toList();
         // The sort is stable, so the newest task wins a tie.
         Task task = currentTasks.stream()
-                .sorted(Comparator.comparing(SlotEvaluator::preferenceOrder))
+                .sorted(Comparator.comparingInt(SlotEvaluator::preferenceOrder))
                 .findFirst()
                 // An outdated task that still runs may be older than a stopped task, such as an aborted canary.
                 .or(() -> newestFirst.stream()

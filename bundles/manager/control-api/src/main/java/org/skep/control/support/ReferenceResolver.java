@@ -48,8 +48,9 @@ public final class ReferenceResolver {
     public static Volume volume(View view, String reference) {
         return view.volumes()
                 .get(reference)
-                .or(() -> view.volumes().named(reference).filter(volume -> Names.of(volume)
-                        .equals(reference)))
+                .or(() -> view.volumes()
+                        .named(reference)
+                        .filter(volume -> Names.of(volume).equals(reference)))
                 .filter(HostPaths::isVolume)
                 .orElseThrow(() -> reference.isBlank()
                         ? SkepException.user("INVALID_ARGUMENT", "volume name or ID must not be empty", "")

@@ -59,19 +59,26 @@ public final class FakeLeader extends Channel {
         on(
                 ControlGrpc.getGetServiceMethod(),
                 request -> find("service", all.get(), request.getReference(), Service::getId, Names::of));
-        return on(ControlGrpc.getListServicesMethod(), request -> ServiceList.newBuilder()
-                .addAllServices(all.get().stream()
-                        .filter(service -> isInStack(request, service.getSpec().getAnnotations()))
-                        .toList())
-                .build());
+        return on(
+                ControlGrpc.getListServicesMethod(),
+                request -> ServiceList.newBuilder()
+                        .addAllServices(all.get().stream()
+                                .filter(service ->
+                                        isInStack(request, service.getSpec().getAnnotations()))
+                                .toList())
+                        .build());
     }
 
     public FakeLeader nodes(Supplier<List<Node>> all) {
         nodes = all;
         on(
                 ControlGrpc.getGetNodeMethod(),
-                request -> find("node", all.get(), request.getReference(), Node::getId, node -> node.getDescription()
-                        .getHostname()));
+                request -> find(
+                        "node",
+                        all.get(),
+                        request.getReference(),
+                        Node::getId,
+                        node -> node.getDescription().getHostname()));
         return on(
                 ControlGrpc.getListNodesMethod(),
                 request -> NodeList.newBuilder().addAllNodes(all.get()).build());

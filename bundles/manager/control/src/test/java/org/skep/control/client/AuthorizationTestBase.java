@@ -119,12 +119,13 @@ public abstract class AuthorizationTestBase {
     }
 
     protected static Consumer<TaskSpec.Builder> volume(String source, Map<String, String> options) {
-        return mount(Mount.Type.VOLUME, source).andThen(task -> task.getContainerBuilder()
-                .getMountsBuilder(0)
-                .getVolumeOptionsBuilder()
-                .getDriverConfigBuilder()
-                .setName("local")
-                .putAllOptions(options));
+        return mount(Mount.Type.VOLUME, source)
+                .andThen(task -> task.getContainerBuilder()
+                        .getMountsBuilder(0)
+                        .getVolumeOptionsBuilder()
+                        .getDriverConfigBuilder()
+                        .setName("local")
+                        .putAllOptions(options));
     }
 
     protected static void privilegedStep(TaskSpec.Builder task) {

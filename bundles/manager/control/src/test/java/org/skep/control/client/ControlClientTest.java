@@ -184,10 +184,14 @@ class ControlClientTest {
     void timesOutWithoutLeader() {
         try (InMemoryManagers impatient = new InMemoryManagers(SHORT_TIMEOUT, "a", "b")) {
             ControlClient control = impatient.get("b").control;
-            assertRefused("NO_LEADER", "the swarm has no leader", () -> control.services()
-                    .list());
-            assertRefused("NO_LEADER", "the swarm has no leader", () -> control.services()
-                    .create(spec("web"), ANN));
+            assertRefused(
+                    "NO_LEADER",
+                    "the swarm has no leader",
+                    () -> control.services().list());
+            assertRefused(
+                    "NO_LEADER",
+                    "the swarm has no leader",
+                    () -> control.services().create(spec("web"), ANN));
             impatient.electLeader("a");
             assertThat(control.services().list()).isEmpty();
         }
@@ -221,12 +225,16 @@ class ControlClientTest {
         try (InMemoryManagers impatient = new InMemoryManagers(SHORT_TIMEOUT, "a", "b")) {
             ControlClient control = impatient.get("b").control;
             impatient.setKnownLeader("b", Optional.of("stranger"));
-            assertRefused("NO_LEADER", "the swarm has no leader", () -> control.nodes()
-                    .list());
+            assertRefused(
+                    "NO_LEADER",
+                    "the swarm has no leader",
+                    () -> control.nodes().list());
             impatient.electLeader("a");
             impatient.get("a").die();
-            assertRefused("NO_LEADER", "leader a cannot be reached", () -> control.services()
-                    .list());
+            assertRefused(
+                    "NO_LEADER",
+                    "leader a cannot be reached",
+                    () -> control.services().list());
         }
     }
 
@@ -442,22 +450,25 @@ class ControlClientTest {
     @Test
     void workerReportsNotAManagerWithHint() {
         b.node.unbindManager(ManagerStart.JOIN);
-        assertRefused("NOT_A_MANAGER", "run this on a manager, or promote this node", () -> b.control
-                .nodes()
-                .list());
+        assertRefused(
+                "NOT_A_MANAGER",
+                "run this on a manager, or promote this node",
+                () -> b.control.nodes().list());
         assertRefused("NOT_A_MANAGER", "not a swarm manager", () -> {
             b.control.events().follow(Optional.empty(), Optional.empty(), event -> {});
             return null;
         });
-        assertRefused("NOT_A_MANAGER", "not a swarm manager", () -> b.control
-                .clusters()
-                .managers());
+        assertRefused(
+                "NOT_A_MANAGER",
+                "not a swarm manager",
+                () -> b.control.clusters().managers());
 
         b.node.unbindMembership(b.membership);
 
-        assertRefused("NOT_A_MANAGER", "\"swarm init\" or \"swarm join\"", () -> b.control
-                .services()
-                .list());
+        assertRefused(
+                "NOT_A_MANAGER",
+                "\"swarm init\" or \"swarm join\"",
+                () -> b.control.services().list());
     }
 
     @Test

@@ -39,8 +39,10 @@ class ControlMethodsTest {
 
     @Test
     void methodWithoutProviderNamesTheLeader() {
-        assertRefused(ErrorCodes.BUNDLE_STOPPED, "GetUsage is stopped on the leader, host-a", () -> control.taskAccess()
-                .usage(List.of("t")));
+        assertRefused(
+                ErrorCodes.BUNDLE_STOPPED,
+                "GetUsage is stopped on the leader, host-a",
+                () -> control.taskAccess().usage(List.of("t")));
         assertThat(control.nodes().list()).hasSize(2);
     }
 

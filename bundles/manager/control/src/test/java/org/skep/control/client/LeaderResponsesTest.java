@@ -137,10 +137,11 @@ class LeaderResponsesTest {
                         .build()));
 
         Thread.currentThread().interrupt();
-        assertError(ErrorKind.STATE, "INTERRUPTED", "interrupted", () -> managers.get(manager)
-                .control
-                .services()
-                .remove("web"));
+        assertError(
+                ErrorKind.STATE,
+                "INTERRUPTED",
+                "interrupted",
+                () -> managers.get(manager).control.services().remove("web"));
 
         assertThat(Thread.interrupted()).isTrue();
         assertThat(managers.get(manager).control.services().list()).hasSize(1);

@@ -81,22 +81,30 @@ class LostResponsesTest {
     @ParameterizedTest
     @EnumSource(names = {"NOWHERE", "ALL_THE_WAY"})
     void createsAndRemovesOtherObjectsOnce(Progress progress) throws Exception {
-        Config config = interrupted(progress, () -> caller.configs()
-                .create(ConfigSpec.newBuilder()
-                        .setAnnotations(NAME)
-                        .setData(DATA)
-                        .build()));
-        Secret secret = interrupted(progress, () -> caller.secrets()
-                .create(SecretSpec.newBuilder()
-                        .setAnnotations(NAME)
-                        .setData(DATA)
-                        .build()));
-        Network network = interrupted(progress, () -> caller.leader()
-                .call(leader -> leader.createNetwork(
-                        NetworkSpec.newBuilder().setAnnotations(NAME).build())));
-        Volume volume = interrupted(progress, () -> caller.leader()
-                .call(leader -> leader.createVolume(
-                        VolumeSpec.newBuilder().setAnnotations(NAME).build())));
+        Config config = interrupted(
+                progress,
+                () -> caller.configs()
+                        .create(ConfigSpec.newBuilder()
+                                .setAnnotations(NAME)
+                                .setData(DATA)
+                                .build()));
+        Secret secret = interrupted(
+                progress,
+                () -> caller.secrets()
+                        .create(SecretSpec.newBuilder()
+                                .setAnnotations(NAME)
+                                .setData(DATA)
+                                .build()));
+        Network network = interrupted(
+                progress,
+                () -> caller.leader()
+                        .call(leader -> leader.createNetwork(
+                                NetworkSpec.newBuilder().setAnnotations(NAME).build())));
+        Volume volume = interrupted(
+                progress,
+                () -> caller.leader()
+                        .call(leader -> leader.createVolume(
+                                VolumeSpec.newBuilder().setAnnotations(NAME).build())));
         managers.store()
                 .write(tx -> tx.create(Node.newBuilder()
                         .setId("worker")
@@ -129,8 +137,10 @@ class LostResponsesTest {
     void doesNotRemoveNewObjectWithSameName() throws Exception {
         Service first = other.services().create(service("web"), ANN);
 
-        interrupted(Progress.ALL_THE_WAY, () -> caller.services().remove("web"), () -> other.services()
-                .create(service("web"), ANN));
+        interrupted(
+                Progress.ALL_THE_WAY,
+                () -> caller.services().remove("web"),
+                () -> other.services().create(service("web"), ANN));
 
         assertThat(caller.services().get("web").getId()).isNotEqualTo(first.getId());
     }

@@ -173,7 +173,7 @@ class TaskAccessClientTest {
         assertThat(user.read).containsExactly("out", "err");
         asked.over().get(60, TimeUnit.SECONDS);
         assertThat(events).extracting(Event::action).containsSequence("exec_start", "exec_end");
-        assertThat(events.get(events.size() - 1).attributes())
+        assertThat(events.getLast().attributes())
                 .containsEntry("name", "web.1.t1")
                 .containsEntry("node", "c")
                 .containsEntry("command", "ls -l API_KEY=***")

@@ -132,10 +132,12 @@ class TypedCallsTest {
                 call(
                         "UpdateService id: \"x\" version { index: 4 } spec { task { force_update: 3 } } " + by,
                         a -> new Services(a).update("x", 4, spec, ANN)),
-                call("RollbackService id: \"x\" version { index: 4 } revision: 2 " + by, a -> new Services(a)
-                        .rollback("x", 4, OptionalLong.of(2), ANN)),
-                call("RollbackService id: \"x\" version { index: 4 } " + by, a -> new Services(a)
-                        .rollback("x", 4, OptionalLong.empty(), ANN)),
+                call(
+                        "RollbackService id: \"x\" version { index: 4 } revision: 2 " + by,
+                        a -> new Services(a).rollback("x", 4, OptionalLong.of(2), ANN)),
+                call(
+                        "RollbackService id: \"x\" version { index: 4 } " + by,
+                        a -> new Services(a).rollback("x", 4, OptionalLong.empty(), ANN)),
                 call("ListTasks", a -> new Tasks(a).list()),
                 call("ListTasksOfService reference: \"x\"", a -> new Tasks(a).ofService("x")),
                 call("ListTasksOnNode reference: \"x\"", a -> new Tasks(a).onNode("x")),
@@ -158,28 +160,35 @@ class TypedCallsTest {
                 call("RemoveVolume reference: \"x\"", a -> done(() -> new Volumes(a).remove("x"))),
                 call("ListConfigs", a -> new ContentsClient<>(a, ContentMethods.CONFIGS).list()),
                 call("GetConfig reference: \"x\"", a -> new ContentsClient<>(a, ContentMethods.CONFIGS).get("x")),
-                call("GetConfigHistory reference: \"x\"", a -> new ContentsClient<>(a, ContentMethods.CONFIGS)
-                        .history("x")),
-                call("UpdateConfig id: \"x\" after: 4 data: \"y\" " + by, a -> new ContentsClient<>(
-                                a, ContentMethods.CONFIGS)
-                        .update("x", 4, ByteString.copyFromUtf8("y"), ANN)),
+                call(
+                        "GetConfigHistory reference: \"x\"",
+                        a -> new ContentsClient<>(a, ContentMethods.CONFIGS).history("x")),
+                call(
+                        "UpdateConfig id: \"x\" after: 4 data: \"y\" " + by,
+                        a -> new ContentsClient<>(a, ContentMethods.CONFIGS)
+                                .update("x", 4, ByteString.copyFromUtf8("y"), ANN)),
                 call(
                         "UpdateConfig id: \"x\" after: 4 rollback_to: 2 " + by,
                         a -> new ContentsClient<>(a, ContentMethods.CONFIGS).rollback("x", 4, OptionalLong.of(2), ANN)),
                 call("ListSecrets", a -> new ContentsClient<>(a, ContentMethods.SECRETS).list()),
                 call("GetSecret reference: \"x\"", a -> new ContentsClient<>(a, ContentMethods.SECRETS).get("x")),
-                call("CreateSecret data: \"y\"", a -> new ContentsClient<>(a, ContentMethods.SECRETS)
-                        .create(SecretSpec.newBuilder()
-                                .setData(ByteString.copyFromUtf8("y"))
-                                .build())),
-                call("GetSecretHistory reference: \"x\"", a -> new ContentsClient<>(a, ContentMethods.SECRETS)
-                        .history("x")),
-                call("UpdateSecret id: \"x\" after: 4 data: \"y\" " + by, a -> new ContentsClient<>(
-                                a, ContentMethods.SECRETS)
-                        .update("x", 4, ByteString.copyFromUtf8("y"), ANN)),
-                call("UpdateSecret id: \"x\" after: 4 rollback_to: 0 " + by, a -> new ContentsClient<>(
-                                a, ContentMethods.SECRETS)
-                        .rollback("x", 4, OptionalLong.empty(), ANN)),
+                call(
+                        "CreateSecret data: \"y\"",
+                        a -> new ContentsClient<>(a, ContentMethods.SECRETS)
+                                .create(SecretSpec.newBuilder()
+                                        .setData(ByteString.copyFromUtf8("y"))
+                                        .build())),
+                call(
+                        "GetSecretHistory reference: \"x\"",
+                        a -> new ContentsClient<>(a, ContentMethods.SECRETS).history("x")),
+                call(
+                        "UpdateSecret id: \"x\" after: 4 data: \"y\" " + by,
+                        a -> new ContentsClient<>(a, ContentMethods.SECRETS)
+                                .update("x", 4, ByteString.copyFromUtf8("y"), ANN)),
+                call(
+                        "UpdateSecret id: \"x\" after: 4 rollback_to: 0 " + by,
+                        a -> new ContentsClient<>(a, ContentMethods.SECRETS)
+                                .rollback("x", 4, OptionalLong.empty(), ANN)),
                 call("ListPlugins", a -> new SwarmPlugins(a, PluginValidator::check, TypedCallsTest::file).list()),
                 call(
                         "GetPlugin reference: \"x\"",
@@ -189,10 +198,12 @@ class TypedCallsTest {
                         a -> done(() -> new Registries(a, () -> {}).login("x", "y"))),
                 call("Logout registry: \"x\"", a -> done(() -> new Registries(a, () -> {}).logout("x"))),
                 call("GetCluster", a -> new Clusters(a).get()),
-                call("UpdateCluster version { index: 4 } spec { }", a -> new Clusters(a)
-                        .update(4, ClusterSpec.getDefaultInstance())),
-                call("GetJoinToken role: NODE_ROLE_MANAGER rotate: true", a -> new Clusters(a)
-                        .joinToken(NodeRole.NODE_ROLE_MANAGER, true)),
+                call(
+                        "UpdateCluster version { index: 4 } spec { }",
+                        a -> new Clusters(a).update(4, ClusterSpec.getDefaultInstance())),
+                call(
+                        "GetJoinToken role: NODE_ROLE_MANAGER rotate: true",
+                        a -> new Clusters(a).joinToken(NodeRole.NODE_ROLE_MANAGER, true)),
                 call("GetUnlockKey rotate: true", a -> new Clusters(a).unlockKey(true)),
                 call("RotateRoot", a -> done(() -> new Clusters(a).rotateRoot(Optional.empty(), 0))),
                 call(

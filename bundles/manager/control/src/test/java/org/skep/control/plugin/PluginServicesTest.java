@@ -39,10 +39,13 @@ class PluginServicesTest {
                         })
                         .getOrCancel())
                 .isSameAs(refusal);
-        assertRefused("PLUGIN_FAILED", "plug-in org.example failed", () -> service.start(any -> {
-                    throw new NoClassDefFoundError("Missing");
-                })
-                .getOrCancel());
+        assertRefused(
+                "PLUGIN_FAILED",
+                "plug-in org.example failed",
+                () -> service.start(any -> {
+                            throw new NoClassDefFoundError("Missing");
+                        })
+                        .getOrCancel());
         assertThat(service.start(String::length).getOrCancel()).isEqualTo(SERVICE.length());
     }
 
@@ -57,8 +60,10 @@ class PluginServicesTest {
         });
 
         assertRefused("PLUGIN_FAILED", "did not respond", hung::get);
-        assertRefused("PLUGIN_FAILED", "did not respond", () -> service.start(any -> secondCallRan.getAndSet(true))
-                .getOrCancel());
+        assertRefused(
+                "PLUGIN_FAILED",
+                "did not respond",
+                () -> service.start(any -> secondCallRan.getAndSet(true)).getOrCancel());
 
         // Calls run in order, so the cancelled call would have run before this call.
         Semaphore done = new Semaphore(0);
@@ -79,7 +84,9 @@ class PluginServicesTest {
         services.remove(SERVICE);
 
         assertThat(services.all()).isEmpty();
-        assertRefused("PLUGIN_FAILED", "was stopped", () -> service.start(String::length)
-                .getOrCancel());
+        assertRefused(
+                "PLUGIN_FAILED",
+                "was stopped",
+                () -> service.start(String::length).getOrCancel());
     }
 }

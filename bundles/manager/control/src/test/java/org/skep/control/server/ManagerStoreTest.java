@@ -35,20 +35,31 @@ class ManagerStoreTest {
         ManagerStore outside = manager.access;
         String hint = "this node is not a swarm manager (use \"swarm init\" to make it one)";
 
-        assertRefused("NOT_A_MANAGER", hint, () -> new ServiceOperations(
-                        outside, new PlacementStrategyRegistry(), new ManagerDriverRegistry())
-                .list());
-        assertRefused("NOT_A_MANAGER", hint, () -> new ServiceOperations(
-                        outside, new PlacementStrategyRegistry(), new ManagerDriverRegistry())
-                .create(ManagerFixture.spec("web"), ANN));
+        assertRefused(
+                "NOT_A_MANAGER",
+                hint,
+                () -> new ServiceOperations(outside, new PlacementStrategyRegistry(), new ManagerDriverRegistry())
+                        .list());
+        assertRefused(
+                "NOT_A_MANAGER",
+                hint,
+                () -> new ServiceOperations(outside, new PlacementStrategyRegistry(), new ManagerDriverRegistry())
+                        .create(ManagerFixture.spec("web"), ANN));
         assertRefused("NOT_A_MANAGER", hint, () -> new NodeOperations(outside).get("self"));
         assertRefused("NOT_A_MANAGER", hint, () -> new TaskOperations(outside).list());
         assertRefused(
                 "NOT_A_MANAGER", hint, () -> ContentOperations.configs(outside).list());
-        assertRefused("NOT_A_MANAGER", hint, () -> new NetworkOperations(outside, manager.drivers)
-                .create(ManagerFixture.network("a")));
-        assertRefused("NOT_A_MANAGER", hint, () -> new VolumeOperations(outside, manager.drivers)
-                .remove(RemoveVolumeRequest.newBuilder().setReference("a").build()));
+        assertRefused(
+                "NOT_A_MANAGER",
+                hint,
+                () -> new NetworkOperations(outside, manager.drivers).create(ManagerFixture.network("a")));
+        assertRefused(
+                "NOT_A_MANAGER",
+                hint,
+                () -> new VolumeOperations(outside, manager.drivers)
+                        .remove(RemoveVolumeRequest.newBuilder()
+                                .setReference("a")
+                                .build()));
         assertRefused("NOT_A_MANAGER", hint, () -> new ServiceWatches(outside).follow(Service.getDefaultInstance()));
     }
 
@@ -125,9 +136,12 @@ class ManagerStoreTest {
         ManagerFixture leading = ManagerFixture.leading();
         leading.store.failWrites(SkepException.resource("LOG_UNWRITABLE", "no space left", "", null));
 
-        assertRefused("LOG_UNWRITABLE", "no space", () -> new ServiceOperations(
-                        leading.access, new PlacementStrategyRegistry(), new ManagerDriverRegistry())
-                .create(ManagerFixture.spec("a"), ANN));
+        assertRefused(
+                "LOG_UNWRITABLE",
+                "no space",
+                () -> new ServiceOperations(
+                                leading.access, new PlacementStrategyRegistry(), new ManagerDriverRegistry())
+                        .create(ManagerFixture.spec("a"), ANN));
         assertThat(new ServiceOperations(leading.access, new PlacementStrategyRegistry(), new ManagerDriverRegistry())
                         .list())
                 .isEmpty();

@@ -90,9 +90,11 @@ class ObjectOperationsTest {
         void anUnnamedVolumeGetsAName() {
             assertThat(Names.of(volumes.create(VolumeSpec.getDefaultInstance())))
                     .matches("[0-9a-f]{64}");
-            assertThat(volumes.list()).singleElement().satisfies(volume -> assertThat(
-                            volume.getSpec().getAnnotations().getLabelsMap())
-                    .containsOnlyKeys("com.docker.volume.anonymous"));
+            assertThat(volumes.list())
+                    .singleElement()
+                    .satisfies(volume -> assertThat(
+                                    volume.getSpec().getAnnotations().getLabelsMap())
+                            .containsOnlyKeys("com.docker.volume.anonymous"));
         }
 
         @ParameterizedTest
@@ -286,8 +288,9 @@ class ObjectOperationsTest {
 
         @Test
         void rejectsRemovalOfPredefinedNetwork() {
-            manager.givenNetwork("net1", with(spec -> spec.getAnnotationsBuilder()
-                    .putLabels("com.docker.swarm.predefined", "true")));
+            manager.givenNetwork(
+                    "net1",
+                    with(spec -> spec.getAnnotationsBuilder().putLabels("com.docker.swarm.predefined", "true")));
 
             assertRefused("PREDEFINED_NETWORK", "front", () -> networks.remove("front"));
         }
@@ -404,9 +407,12 @@ class ObjectOperationsTest {
             manager.givenNode("aa1", "twin");
             manager.givenNode("ab2", "twin");
 
-            assertThatThrownBy(() -> nodes.get("twin")).isInstanceOfSatisfying(SkepException.class, e -> assertThat(
-                            e.line())
-                    .isEqualTo("node twin is ambiguous (2 matches found) (use the ID, which \"node ls\" shows)"));
+            assertThatThrownBy(() -> nodes.get("twin"))
+                    .isInstanceOfSatisfying(
+                            SkepException.class,
+                            e -> assertThat(e.line())
+                                    .isEqualTo(
+                                            "node twin is ambiguous (2 matches found) (use the ID, which \"node ls\" shows)"));
         }
 
         @Test

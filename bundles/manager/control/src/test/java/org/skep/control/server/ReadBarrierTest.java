@@ -46,9 +46,12 @@ class ReadBarrierTest {
         consensus.barriers(
                 () -> CompletableFuture.failedStage(SkepException.state("NO_LEADER", "is not the leader", "")));
 
-        assertRefused("NO_LEADER", "is not the leader", () -> new ServiceOperations(
-                        manager.access, new PlacementStrategyRegistry(), new ManagerDriverRegistry())
-                .list());
+        assertRefused(
+                "NO_LEADER",
+                "is not the leader",
+                () -> new ServiceOperations(
+                                manager.access, new PlacementStrategyRegistry(), new ManagerDriverRegistry())
+                        .list());
         assertRefused("NO_LEADER", "is not the leader", () -> new TaskOperations(manager.access).list());
         assertRefused("NO_LEADER", "is not the leader", () -> new NodeOperations(manager.access).get("self"));
         assertRefused("NO_LEADER", "is not the leader", () -> new ClusterOperations(manager.access).get());
@@ -58,8 +61,11 @@ class ReadBarrierTest {
     void readFailsWhenBarrierTimesOut() {
         consensus.barriers(CompletableFuture::new);
 
-        assertRefused("NO_LEADER", "is not the leader", () -> new ServiceOperations(
-                        manager.access, new PlacementStrategyRegistry(), new ManagerDriverRegistry())
-                .list());
+        assertRefused(
+                "NO_LEADER",
+                "is not the leader",
+                () -> new ServiceOperations(
+                                manager.access, new PlacementStrategyRegistry(), new ManagerDriverRegistry())
+                        .list());
     }
 }

@@ -283,9 +283,10 @@ public final class AssignmentSet {
                             .filter(found -> !found.getInternal())
                             .map(found ->
                                     Assignment.newBuilder().setSecret(found).build())
-                    : view.configs().get(id).map(found -> Assignment.newBuilder()
-                            .setConfig(found)
-                            .build());
+                    : view.configs()
+                            .get(id)
+                            .map(found ->
+                                    Assignment.newBuilder().setConfig(found).build());
         }
 
         Assignment idOnly() {

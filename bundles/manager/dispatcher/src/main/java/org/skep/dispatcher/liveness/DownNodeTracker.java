@@ -110,11 +110,14 @@ public final class DownNodeTracker {
                 }
             }
         }
-        Batches.update(store, readyNodes, (tx, id) -> tx.nodes()
-                .get(id)
-                .filter(node -> node.getStatus().getState() == State.READY)
-                .ifPresent(node -> tx.update(
-                        withState(node, State.UNKNOWN, "no heartbeat since the current leader was elected"))));
+        Batches.update(
+                store,
+                readyNodes,
+                (tx, id) -> tx.nodes()
+                        .get(id)
+                        .filter(node -> node.getStatus().getState() == State.READY)
+                        .ifPresent(node -> tx.update(
+                                withState(node, State.UNKNOWN, "no heartbeat since the current leader was elected"))));
     }
 
     /** Starts the grace period of a node whose session has ended. */
@@ -194,11 +197,14 @@ public final class DownNodeTracker {
             });
         }
         if (!changed.isEmpty()) {
-            Batches.update(store, List.copyOf(changed.keySet()), (tx, id) -> tx.nodes()
-                    .get(id)
-                    .ifPresent(node -> tx.update(node.toBuilder()
-                            .setStatus(node.getStatus().toBuilder().setProbedAddr(changed.get(id)))
-                            .build())));
+            Batches.update(
+                    store,
+                    List.copyOf(changed.keySet()),
+                    (tx, id) -> tx.nodes()
+                            .get(id)
+                            .ifPresent(node -> tx.update(node.toBuilder()
+                                    .setStatus(node.getStatus().toBuilder().setProbedAddr(changed.get(id)))
+                                    .build())));
         }
     }
 
@@ -311,15 +317,18 @@ public final class DownNodeTracker {
                 .map(Task::getId)
                 .toList();
         Instant now = timers.now();
-        Batches.update(store, tasks, (tx, id) -> tx.tasks()
-                .get(id)
-                .filter(ConstraintRejection::isOnNode)
-                .ifPresent(task -> tx.update(task.toBuilder()
-                        .setStatus(task.getStatus().toBuilder()
-                                .setState(TaskState.ORPHANED)
-                                .setTimestamp(Times.timestamp(now))
-                                .setMessage("its node has been down for too long"))
-                        .build())));
+        Batches.update(
+                store,
+                tasks,
+                (tx, id) -> tx.tasks()
+                        .get(id)
+                        .filter(ConstraintRejection::isOnNode)
+                        .ifPresent(task -> tx.update(task.toBuilder()
+                                .setStatus(task.getStatus().toBuilder()
+                                        .setState(TaskState.ORPHANED)
+                                        .setTimestamp(Times.timestamp(now))
+                                        .setMessage("its node has been down for too long"))
+                                .build())));
     }
 
     private static void cancel(Timer timer) {

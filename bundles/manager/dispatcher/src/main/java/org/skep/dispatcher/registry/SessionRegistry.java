@@ -342,9 +342,11 @@ public final class SessionRegistry implements Reconciler {
                 }
             } else if (DeliveredResources.isDelivered(change.before())
                     || DeliveredResources.isDelivered(change.after())) {
-                sessionsByNode.keySet().forEach(node -> changesByNode
-                        .computeIfAbsent(node, id -> new ArrayList<>())
-                        .add(change));
+                sessionsByNode
+                        .keySet()
+                        .forEach(node -> changesByNode
+                                .computeIfAbsent(node, id -> new ArrayList<>())
+                                .add(change));
             } else if (change.kind() == Kind.CLUSTER) {
                 sessionsToNotify.addAll(sessionsByNode.values());
             } else if (change.kind() == Kind.NODE) {

@@ -26,8 +26,9 @@ final class SessionMessages {
                         .setWeight(MANAGER_WEIGHT));
             }
         }
-        view.cluster().ifPresent(cluster -> message.addAllNetworkBootstrapKeys(cluster.getNetworkBootstrapKeysList())
-                .setRootCA(TrustedRoots.of(cluster.getRootCa())));
+        view.cluster()
+                .ifPresent(cluster -> message.addAllNetworkBootstrapKeys(cluster.getNetworkBootstrapKeysList())
+                        .setRootCA(TrustedRoots.of(cluster.getRootCa())));
         return message.build();
     }
 }

@@ -232,9 +232,10 @@ public final class NetworkTopology {
         after.ifPresentOrElse(
                 entry -> {
                     entries.put(id, entry);
-                    entry.networks().forEach(network -> entriesByNetwork
-                            .computeIfAbsent(network, key -> new HashMap<>())
-                            .put(id, entry));
+                    entry.networks()
+                            .forEach(network -> entriesByNetwork
+                                    .computeIfAbsent(network, key -> new HashMap<>())
+                                    .put(id, entry));
                 },
                 () -> entries.remove(id));
         latestChanges.add(new EntryChange(before, after));

@@ -34,8 +34,10 @@ class TcpProbeTest {
         probe.close();
 
         // An executor terminates slightly before its last thread ends.
-        eventually("no thread is left", () -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().equals("skep-host-probe")));
+        eventually(
+                "no thread is left",
+                () -> Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread -> thread.getName().equals("skep-host-probe")));
         assertThat(mayBeReachable(probe, 9)).isTrue();
         assertThat(isReachable(probe, 9)).isFalse();
     }

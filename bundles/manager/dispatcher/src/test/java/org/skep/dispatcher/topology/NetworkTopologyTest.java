@@ -185,8 +185,13 @@ class NetworkTopologyTest extends LocalSessionFixture {
     @Test
     void tasksFromBeforeRebootDoNotServe() {
         ReceivedTopology known = new ReceivedTopology(worker("n1"));
-        create("t1", "n2", task -> on(task, "ingress")
-                .setStatus(TaskStatus.newBuilder().setState(TaskState.RUNNING).setBootId("first")));
+        create(
+                "t1",
+                "n2",
+                task -> on(task, "ingress")
+                        .setStatus(TaskStatus.newBuilder()
+                                .setState(TaskState.RUNNING)
+                                .setBootId("first")));
         assertThat(known.task("t1").getServing()).isTrue();
 
         changeNode(

@@ -64,9 +64,10 @@ class ScheduledBackupsTest {
         ObjectChange swarm = ObjectChange.newBuilder()
                 .setCluster(Cluster.newBuilder().setId(swarmId))
                 .build();
-        FakeLeader leader = new FakeLeader().on(ControlGrpc.getListObjectsMethod(), request -> ObjectList.newBuilder()
-                .addObjects(swarm)
-                .build());
+        FakeLeader leader = new FakeLeader()
+                .on(
+                        ControlGrpc.getListObjectsMethod(),
+                        request -> ObjectList.newBuilder().addObjects(swarm).build());
         Control control = new StubControl(leader) {
             @Override
             public Backups backups() {

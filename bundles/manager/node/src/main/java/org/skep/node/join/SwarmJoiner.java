@@ -190,11 +190,13 @@ public record SwarmJoiner(
             return;
         }
         CountDownLatch ready = new CountDownLatch(1);
-        try (Store.Watch watch = store.watch(EnumSet.of(Kind.NODE), changes -> changes.view()
-                .nodes()
-                .get(nodeId)
-                .filter(node -> node.getStatus().getState() == NodeStatus.State.READY)
-                .ifPresent(node -> ready.countDown()))) {
+        try (Store.Watch watch = store.watch(
+                EnumSet.of(Kind.NODE),
+                changes -> changes.view()
+                        .nodes()
+                        .get(nodeId)
+                        .filter(node -> node.getStatus().getState() == NodeStatus.State.READY)
+                        .ifPresent(node -> ready.countDown()))) {
             if (!ready.await(timeouts.ready().toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.warn("This node has joined the swarm but is not ready for tasks yet");
             }

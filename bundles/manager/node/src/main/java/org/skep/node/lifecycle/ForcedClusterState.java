@@ -31,10 +31,11 @@ public record ForcedClusterState(NodeRecord self) {
 
     /** Records the addresses at which the nodes look for managers that continue as a second swarm. */
     private Cluster withFormerManagers(Cluster cluster, List<Node> managers) {
-        Stream<Peer> demoted = managers.stream().map(node -> Peer.newBuilder()
-                .setNodeId(node.getId())
-                .setAddr(node.getManagerStatus().getAddr())
-                .build());
+        Stream<Peer> demoted = managers.stream()
+                .map(node -> Peer.newBuilder()
+                        .setNodeId(node.getId())
+                        .setAddr(node.getManagerStatus().getAddr())
+                        .build());
         return cluster.toBuilder()
                 .clearFormerManagers()
                 .addAllFormerManagers(Stream.concat(cluster.getFormerManagersList().stream(), demoted)

@@ -47,8 +47,9 @@ final class GenerationService extends GenerationsGrpc.GenerationsImplBase {
     }
 
     private GenerationReport own() {
-        return reports.own().orElseThrow(() -> Status.UNAVAILABLE
-                .withDescription("this manager has not started Raft yet")
-                .asRuntimeException());
+        return reports.own()
+                .orElseThrow(() -> Status.UNAVAILABLE
+                        .withDescription("this manager has not started Raft yet")
+                        .asRuntimeException());
     }
 }

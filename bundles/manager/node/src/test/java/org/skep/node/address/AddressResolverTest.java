@@ -226,8 +226,11 @@ class AddressResolverTest {
     @Test
     void suggestsListenAddrForForeignAddress() {
         assertThatThrownBy(() -> choose("203.0.113.5", null))
-                .isInstanceOfSatisfying(SkepException.class, e -> assertThat(e.hint())
-                        .endsWith("; if the address is forwarded to this host (NAT), add --listen-addr 0.0.0.0"));
+                .isInstanceOfSatisfying(
+                        SkepException.class,
+                        e -> assertThat(e.hint())
+                                .endsWith(
+                                        "; if the address is forwarded to this host (NAT), add --listen-addr 0.0.0.0"));
     }
 
     @Test

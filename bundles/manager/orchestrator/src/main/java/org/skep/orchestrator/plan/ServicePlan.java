@@ -157,7 +157,7 @@ public final class ServicePlan {
 
     /** Leaves room for the tasks of earlier plans, which the view does not contain yet. */
     public void shareRoomWith(List<ServicePlan> uncommitted) {
-        plannedBytes = uncommitted.isEmpty() ? 0 : uncommitted.get(uncommitted.size() - 1).plannedBytes;
+        plannedBytes = uncommitted.isEmpty() ? 0 : uncommitted.getLast().plannedBytes;
     }
 
     /** Counts one more task, unless the tasks that are already planned use up the room. */
@@ -262,8 +262,9 @@ public final class ServicePlan {
     }
 
     private static Optional<Service> findWithSameSpec(View view, Service planned) {
-        return view.services().get(planned.getId()).filter(current -> current.getSpecVersion()
-                .equals(planned.getSpecVersion()));
+        return view.services()
+                .get(planned.getId())
+                .filter(current -> current.getSpecVersion().equals(planned.getSpecVersion()));
     }
 
     private static void applyRunChanges(Transaction tx, RunChanges changes) {

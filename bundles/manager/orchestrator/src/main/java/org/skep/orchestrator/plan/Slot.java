@@ -72,7 +72,7 @@ public record Slot(SlotKey key, List<Task> tasks) {
     }
 
     public Task newest() {
-        return tasks.get(tasks.size() - 1);
+        return tasks.getLast();
     }
 
     public boolean isRunning() {

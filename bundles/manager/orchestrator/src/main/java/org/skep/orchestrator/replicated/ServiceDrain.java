@@ -167,8 +167,9 @@ final class ServiceDrain {
     /** @return why the waiting tasks cannot move */
     private Optional<String> stopNextTasks(List<Task> waiting) throws InterruptedException {
         DrainTurn turn = DrainTurn.next(plan.view(), service, waiting, nodesSettled, plan.now());
-        check(turn.tasks().stream().filter(this::isDue).toList()).ifPresent(verdict -> verdict.tasks()
-                .forEach(task -> RestartSupervisor.replace(plan, slotOf(task), task, verdict.nodeIds())));
+        check(turn.tasks().stream().filter(this::isDue).toList())
+                .ifPresent(verdict -> verdict.tasks()
+                        .forEach(task -> RestartSupervisor.replace(plan, slotOf(task), task, verdict.nodeIds())));
         return turn.obstacle();
     }
 

@@ -186,7 +186,7 @@ public final class TaskMover implements Reconciler {
             moves.add(new Move(service, task, slot == null ? Optional.empty() : findReplacement(slot, task)));
         }
         moves.sort(Comparator.comparing((Move move) -> TaskStates.createdAt(move.original()))
-                .thenComparing(move -> move.original().getSlot()));
+                .thenComparingLong(move -> move.original().getSlot()));
         return moves;
     }
 

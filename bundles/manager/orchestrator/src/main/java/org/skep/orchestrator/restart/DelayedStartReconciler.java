@@ -163,10 +163,13 @@ public final class DelayedStartReconciler implements Reconciler {
                 toStart.add(id);
             }
         }
-        Batches.update(store, toStart, (tx, id) -> tx.tasks()
-                .get(id)
-                .filter(task -> task.getDesiredState() == TaskState.READY)
-                .ifPresent(task -> tx.update(TaskStates.withStartRequested(task))));
+        Batches.update(
+                store,
+                toStart,
+                (tx, id) -> tx.tasks()
+                        .get(id)
+                        .filter(task -> task.getDesiredState() == TaskState.READY)
+                        .ifPresent(task -> tx.update(TaskStates.withStartRequested(task))));
     }
 
     private void untrack(String id, PendingStart entry) {

@@ -82,7 +82,7 @@ public final class RestartSupervisor {
 
     private static void replaceTasks(
             ServicePlan plan, Slot slot, Service service, List<Task> toReplace, List<String> imageNodeIds) {
-        Task newest = toReplace.get(toReplace.size() - 1);
+        Task newest = toReplace.getLast();
         boolean alreadyReplaced = slot.activeTasks().stream()
                 .anyMatch(task -> !toReplace.contains(task)
                         && !Outdated.test(task, service, plan.view().nodes()::get));
@@ -103,7 +103,7 @@ public final class RestartSupervisor {
      * old tasks to stop; otherwise the replacement starts at once.
      */
     private static Task newReplacement(ServicePlan plan, Slot slot, Service service, List<Task> toReplace) {
-        Task newest = toReplace.get(toReplace.size() - 1);
+        Task newest = toReplace.getLast();
         Task.Builder replacement =
                 TaskFactory.newTask(service, slot.key(), TaskState.READY, plan.view(), plan.now()).toBuilder();
         // During a start-first update or a canary, the slot has another active task with its own anonymous volumes.

@@ -106,11 +106,14 @@ final class RollingUpdate {
     }
 
     private Stream<Deadline> deadlines() {
-        return settings.maxWait().stream().flatMap(wait -> started.stream()
-                .filter(slot -> slot.finishedAt().isEmpty())
-                .flatMap(slot -> slot.startingTask().stream()
-                        .map(task -> new Deadline(
-                                task, startAllowedAt(task, slot.slot().tasks()).plus(wait)))));
+        return settings.maxWait().stream()
+                .flatMap(wait -> started.stream()
+                        .filter(slot -> slot.finishedAt().isEmpty())
+                        .flatMap(slot -> slot.startingTask().stream()
+                                .map(task -> new Deadline(
+                                        task,
+                                        startAllowedAt(task, slot.slot().tasks())
+                                                .plus(wait)))));
     }
 
     /**
@@ -141,8 +144,10 @@ final class RollingUpdate {
     /** Returns whether each slot of the update has a new task that is running now. */
     boolean areNewTasksRunning() {
         return waiting.isEmpty()
-                && started.stream().allMatch(slot -> slot.slot().activeTasks().stream()
-                        .anyMatch(task -> RestartSupervisor.isRunningAndUpToDate(task, plan.service(), plan.view())));
+                && started.stream()
+                        .allMatch(slot -> slot.slot().activeTasks().stream()
+                                .anyMatch(task ->
+                                        RestartSupervisor.isRunningAndUpToDate(task, plan.service(), plan.view())));
     }
 
     boolean canStartSlot() {

@@ -246,9 +246,11 @@ public final class UpdateSupervisor {
                 .map(reason -> UpdateStates.waitingForDependencies(service, reason))
                 .orElseGet(() -> service.getUpdateStatus().getHeldBack() ? UpdateStates.resumed(service) : service);
         if (!updated.equals(service)) {
-            updateService(service, (tx, current) -> current.toBuilder()
-                    .setUpdateStatus(updated.getUpdateStatus())
-                    .build());
+            updateService(
+                    service,
+                    (tx, current) -> current.toBuilder()
+                            .setUpdateStatus(updated.getUpdateStatus())
+                            .build());
         }
     }
 

@@ -141,11 +141,13 @@ final class UpgradeReconciler implements Reconciler {
     private void step(View view, Upgrade upgrade, List<Node> nodesToRestart) throws InterruptedException {
         if (nodesToRestart.isEmpty()) {
             LOG.info("The upgrade to {} is complete", upgrade.getTo().getVersion());
-            updateUpgrade(upgrade, changed -> changed.clearRestarting()
-                    .clearStopping()
-                    .clearObstacle()
-                    .clearLacking()
-                    .setFinishedAt(Times.timestamp(timers.now())));
+            updateUpgrade(
+                    upgrade,
+                    changed -> changed.clearRestarting()
+                            .clearStopping()
+                            .clearObstacle()
+                            .clearLacking()
+                            .setFinishedAt(Times.timestamp(timers.now())));
             return;
         }
         LOG.info(

@@ -233,6 +233,6 @@ class ReplicatedJobOrchestratorTest {
                 .sorted(Comparator.comparing(
                         task -> task.getMeta().getCreatedAt().getSeconds()))
                 .toList();
-        return tasks.get(tasks.size() - 1);
+        return tasks.getLast();
     }
 }

@@ -475,8 +475,9 @@ class ReplicatedOrchestratorTest {
         swarm.failOver();
         swarm.nodesHonourStops();
 
-        assertThat(swarm.running("web")).singleElement().matches(t -> t.getNodeId()
-                .equals("n2"));
+        assertThat(swarm.running("web"))
+                .singleElement()
+                .matches(t -> t.getNodeId().equals("n2"));
     }
 
     @Test

@@ -127,7 +127,7 @@ class RestartBackoffTest {
 
     private Task newest() {
         List<Task> wanted = swarm.active("web");
-        return wanted.get(wanted.size() - 1);
+        return wanted.getLast();
     }
 
     private static Duration restartDelay(Task task) {

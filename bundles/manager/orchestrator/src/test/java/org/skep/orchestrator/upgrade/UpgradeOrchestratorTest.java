@@ -112,7 +112,7 @@ class UpgradeOrchestratorTest {
         List<List<String>> steps = new ArrayList<>();
         while (!upgrade().hasFinishedAt() && steps.size() < 30) {
             steps.add(List.copyOf(upgrade().getRestartingList()));
-            steps.get(steps.size() - 1).forEach(this::restart);
+            steps.getLast().forEach(this::restart);
             loops.advance(Duration.ofSeconds(5));
         }
 
@@ -145,10 +145,12 @@ class UpgradeOrchestratorTest {
         loops.advance(Duration.ofMinutes(1));
         assertThat(upgrade().getObstacle()).isEqualTo("w01 is not ready in 2.0.0 yet");
 
-        change("w01", node -> node.getDescriptionBuilder()
-                .setSkepVersion("1.0.0")
-                .getNextVersionBuilder()
-                .setProblem("it is back in 1.0.0"));
+        change(
+                "w01",
+                node -> node.getDescriptionBuilder()
+                        .setSkepVersion("1.0.0")
+                        .getNextVersionBuilder()
+                        .setProblem("it is back in 1.0.0"));
         loops.advance(Duration.ofSeconds(5));
         assertThat(upgrade().getObstacle()).isEqualTo("w01: it is back in 1.0.0");
         assertThat(upgrade().getSteps()).isEqualTo(1);

@@ -97,26 +97,17 @@ public final class Raft {
     }
 
     public void receive(String from, RaftMessage message) {
-        if (message instanceof RaftMessage.AppendEntries entries) {
-            follower.onAppendEntries(from, entries);
-        } else if (message instanceof RaftMessage.InstallSnapshot chunk) {
-            follower.onInstallSnapshot(from, chunk);
-        } else if (message instanceof RaftMessage.ReadIndex request) {
-            follower.onReadIndex(from, request);
-        } else if (message instanceof RaftMessage.Heartbeat heartbeat) {
-            follower.onHeartbeat(from, heartbeat);
-        } else if (message instanceof RaftMessage.PreVote request) {
-            election.onRequest(from, request);
-        } else if (message instanceof RaftMessage.RequestVote request) {
-            election.onRequest(from, request);
-        } else if (message instanceof RaftMessage.PreVoteResponse response) {
-            becomeLeaderIf(election.onResponse(from, response));
-        } else if (message instanceof RaftMessage.RequestVoteResponse response) {
-            becomeLeaderIf(election.onResponse(from, response));
-        } else if (message instanceof RaftMessage.TimeoutNow timeoutNow) {
-            becomeLeaderIf(election.onTimeoutNow(timeoutNow));
-        } else {
-            onResponse(from, message);
+        switch (message) {
+            case RaftMessage.AppendEntries entries -> follower.onAppendEntries(from, entries);
+            case RaftMessage.InstallSnapshot chunk -> follower.onInstallSnapshot(from, chunk);
+            case RaftMessage.ReadIndex request -> follower.onReadIndex(from, request);
+            case RaftMessage.Heartbeat heartbeat -> follower.onHeartbeat(from, heartbeat);
+            case RaftMessage.PreVote request -> election.onRequest(from, request);
+            case RaftMessage.RequestVote request -> election.onRequest(from, request);
+            case RaftMessage.PreVoteResponse response -> becomeLeaderIf(election.onResponse(from, response));
+            case RaftMessage.RequestVoteResponse response -> becomeLeaderIf(election.onResponse(from, response));
+            case RaftMessage.TimeoutNow timeoutNow -> becomeLeaderIf(election.onTimeoutNow(timeoutNow));
+            default -> onResponse(from, message);
         }
     }
 

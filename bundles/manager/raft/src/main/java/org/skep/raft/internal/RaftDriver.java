@@ -261,7 +261,7 @@ final class RaftDriver {
     }
 
     /** Handles a batch of inputs and any due timers. */
-    void runIteration(List<Input> batch) {
+    private void runIteration(List<Input> batch) {
         if (failed) {
             nextTick = now() + IDLE_TICK_MILLIS;
             return;

@@ -204,7 +204,7 @@ public final class EntryLog implements Closeable {
     }
 
     private LogSegment newestSegment() {
-        return segments.get(segments.size() - 1);
+        return segments.getLast();
     }
 
     /** Returns the entry at this index. Of the entries in the snapshot, only the last is available. */
@@ -342,7 +342,7 @@ public final class EntryLog implements Closeable {
     }
 
     private void dropNewest() throws IOException {
-        LogSegment dropped = segments.remove(segments.size() - 1);
+        LogSegment dropped = segments.removeLast();
         dropped.close();
         DurableFile.delete(dropped.file());
     }

@@ -19,11 +19,10 @@ final class QuietLog {
     }
 
     private static Object forward(Log log, Method method, Object[] arguments) throws Throwable {
-        boolean aboveInfo =
-                switch (method.getName()) {
-                    case "fatal", "error", "warn" -> true;
-                    default -> false;
-                };
+        boolean aboveInfo = switch (method.getName()) {
+            case "fatal", "error", "warn" -> true;
+            default -> false;
+        };
         Method quiet = aboveInfo ? Log.class.getMethod("debug", method.getParameterTypes()) : method;
         try {
             return quiet.invoke(log, arguments);

@@ -55,6 +55,8 @@ public final class RaftChannelFactory {
                 .setSockConnTimeout(CONNECT_TIMEOUT_MILLIS)
                 .tcpNodelay(true);
         transport.nonBlockingSends(true).maxSendQueue(SEND_QUEUE_CAPACITY).logAcceptError(false);
+        // Heartbeats must not wait for a carrier thread that a plug-in's virtual threads occupy.
+        transport.useVirtualThreads(false);
         transport.setBundlerType("no-bundler");
         // Receivers only enqueue messages, so deliver them on the reading thread.
         transport.setMessageProcessingPolicy("all-direct");

@@ -39,7 +39,7 @@ final class RaftInvariants {
     long checkApplied(String nodeId, long index, RaftEntry entry) {
         if (index == committed.size()) {
             committed.add(entry);
-            states.add(states.get(states.size() - 1) * 31 + entry.hashCode());
+            states.add(states.getLast() * 31 + entry.hashCode());
         } else if (!committed.get((int) index).equals(entry)) {
             throw new AssertionError(
                     nodeId + " applies " + entry + " as entry " + index + ", others " + committed.get((int) index));

@@ -60,7 +60,7 @@ final class SplitSimulation {
         runUntil("all nodes have a session", () -> nodes.stream().allMatch(node -> node.session() == original));
 
         // The last manager forces a new cluster, sometimes twice.
-        SimulatedNode forced = managers.get(managers.size() - 1);
+        SimulatedNode forced = managers.getLast();
         List<SimulatedNode> old = new ArrayList<>(managers.subList(0, managers.size() - 1));
         old.forEach(SimulatedNode::powerOff);
         isolated.addAll(List.of(forced, forcedWorker));
@@ -96,8 +96,9 @@ final class SplitSimulation {
             winner = force(old.get(0));
             forced.powerOn();
             forcedWorker.powerOn();
-            runUntil("the first forced side has stepped down", () -> !first.host(forced.id)
-                    .isUp());
+            runUntil(
+                    "the first forced side has stepped down",
+                    () -> !first.host(forced.id).isUp());
         } else {
             Simulation remaining = winner;
             runUntil(
@@ -124,8 +125,9 @@ final class SplitSimulation {
         runUntil("the old managers have stepped down", oneSideRuns);
         List<SimulatedNode> workers =
                 bridges.stream().filter(node -> !node.isManager()).toList();
-        runUntil("the nodes that can choose are on the remaining side", () -> workers.stream()
-                .allMatch(node -> node.session() == winner));
+        runUntil(
+                "the nodes that can choose are on the remaining side",
+                () -> workers.stream().allMatch(node -> node.session() == winner));
 
         isolated.clear();
         late.forEach(SimulatedNode::powerOn);

@@ -89,8 +89,10 @@ class LeaderCrashTest {
             await(
                     "a leader that writes",
                     () -> managers.stream().filter(TestRaftManager::leads).anyMatch(LeaderCrashTest::tryFinalWrite));
-            await("all managers to apply the last write", () -> managers.stream()
-                    .allMatch(manager -> manager.read("last").isPresent()));
+            await(
+                    "all managers to apply the last write",
+                    () -> managers.stream()
+                            .allMatch(manager -> manager.read("last").isPresent()));
             Collection<Config> expected = managers.get(0).store.view().configs().all();
             for (TestRaftManager manager : managers) {
                 assertThat(manager.store.view().configs().all()).containsExactlyElementsOf(expected);

@@ -105,8 +105,9 @@ class RaftClusterTest {
         List<TestRaftManager> managers = startThree();
         group.write("second");
         for (TestRaftManager manager : managers) {
-            await("all writes on " + manager.nodeId, () -> manager.read("second")
-                    .isPresent());
+            await(
+                    "all writes on " + manager.nodeId,
+                    () -> manager.read("second").isPresent());
             assertThat(manager.read("first")).isPresent();
             await("status of " + manager.nodeId, () -> {
                 Consensus.Status status = manager.consensus().status();
@@ -137,12 +138,14 @@ class RaftClusterTest {
     void managersShareReachability() throws Exception {
         swarm.separate("b", "c");
         List<TestRaftManager> managers = startThree();
-        await("b to see c as reachable through a", () -> memberSeenBy(managers.get(1), "c")
-                .heard());
+        await(
+                "b to see c as reachable through a",
+                () -> memberSeenBy(managers.get(1), "c").heard());
         assertThat(memberSeenBy(managers.get(1), "c").reachable()).isFalse();
         stop(managers.get(2));
-        await("b to see c as unreachable", () -> !memberSeenBy(managers.get(1), "c")
-                .heard());
+        await(
+                "b to see c as unreachable",
+                () -> !memberSeenBy(managers.get(1), "c").heard());
         assertThat(memberSeenBy(managers.get(1), "a").heard()).isTrue();
     }
 
@@ -158,8 +161,9 @@ class RaftClusterTest {
         List<TestRaftManager> managers = startThree();
         stop(managers.get(0));
         group.write("after");
-        await("the first write", () -> running.stream()
-                .allMatch(manager -> manager.read("first").isPresent()));
+        await(
+                "the first write",
+                () -> running.stream().allMatch(manager -> manager.read("first").isPresent()));
         TestRaftManager again = start("a", ManagerStart.JOIN);
         await("the missed write", () -> again.read("after").isPresent());
     }
@@ -232,8 +236,10 @@ class RaftClusterTest {
         List<TestRaftManager> managers = startThree();
         TestRaftManager a = managers.get(0);
         stop(managers.get(2));
-        await("c to become unreachable", () -> running.stream()
-                .noneMatch(manager -> memberSeenBy(manager, "c").reachable()));
+        await(
+                "c to become unreachable",
+                () -> running.stream()
+                        .noneMatch(manager -> memberSeenBy(manager, "c").reachable()));
         eventually("the removal of b is rejected", () -> {
             List<String> refusals = new ArrayList<>();
             for (TestRaftManager manager : running) {
@@ -289,8 +295,9 @@ class RaftClusterTest {
                 "the others to lead without a",
                 () -> running.stream().filter(TestRaftManager::leads).count() == 2);
         a.write("still alone");
-        assertThat(a.consensus().status().members()).singleElement().satisfies(member -> assertThat(member.nodeId())
-                .isEqualTo("a"));
+        assertThat(a.consensus().status().members())
+                .singleElement()
+                .satisfies(member -> assertThat(member.nodeId()).isEqualTo("a"));
         swarm.separate("d", "b");
         swarm.separate("d", "c");
         TestRaftManager d = start("d", ManagerStart.JOIN);
@@ -389,12 +396,15 @@ class RaftClusterTest {
         TestRaftManager b = managers.get(1);
         group.remove("c");
         swarm.markRemoved("c");
-        await("a and b to mark c unreachable", () -> Stream.of(a, b)
-                .flatMap(manager -> manager.consensus().status().members().stream())
-                .noneMatch(member -> member.nodeId().equals("c")));
+        await(
+                "a and b to mark c unreachable",
+                () -> Stream.of(a, b)
+                        .flatMap(manager -> manager.consensus().status().members().stream())
+                        .noneMatch(member -> member.nodeId().equals("c")));
         group.write("secret");
-        await("the write on a and b", () -> Stream.of(a, b)
-                .allMatch(manager -> manager.read("secret").isPresent()));
+        await(
+                "the write on a and b",
+                () -> Stream.of(a, b).allMatch(manager -> manager.read("secret").isPresent()));
         assertThat(c.read("secret")).isEmpty();
     }
 
@@ -482,11 +492,13 @@ class RaftClusterTest {
         TestRaftManager b = start("b", ManagerStart.JOIN);
         await("all writes on b", () -> b.read("later").isPresent());
         stop(b);
-        await("c to mark b unreachable", () -> !memberSeenBy(managers.get(2), "b")
-                .reachable());
+        await(
+                "c to mark b unreachable",
+                () -> !memberSeenBy(managers.get(2), "b").reachable());
         TestRaftManager again = start("b", ManagerStart.JOIN);
-        await("c to receive b's log position", () -> memberSeenBy(managers.get(2), "b")
-                .reachable());
+        await(
+                "c to receive b's log position",
+                () -> memberSeenBy(managers.get(2), "b").reachable());
         stop(again);
         stop(managers.get(0));
 
@@ -522,9 +534,12 @@ class RaftClusterTest {
         Set<Thread> after = new HashSet<>(Thread.getAllStackTraces().keySet());
         after.removeAll(before);
         // A thread may still be listed shortly after its executor has terminated.
-        Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(after)
-                .filteredOn(thread -> thread.isAlive() && !thread.getName().contains("surefire"))
-                .isEmpty());
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(after)
+                        .filteredOn(
+                                thread -> thread.isAlive() && !thread.getName().contains("surefire"))
+                        .isEmpty());
     }
 
     @Test
@@ -547,8 +562,10 @@ class RaftClusterTest {
                     .satisfies(e -> assertThat(e.code()).isIn("OUTCOME_UNKNOWN", "NO_LEADER"));
             new RetryingLeaderClient(managers.subList(1, 3)).write("elsewhere");
             Files.delete(filler);
-            await("the write on all managers", () -> running.stream()
-                    .allMatch(manager -> manager.read("elsewhere").isPresent()));
+            await(
+                    "the write on all managers",
+                    () -> running.stream()
+                            .allMatch(manager -> manager.read("elsewhere").isPresent()));
             Set<String> there = new HashSet<>();
             managers.get(1).store.view().configs().all().forEach(config -> there.add(config.getId()));
             Set<String> here = new HashSet<>();

@@ -63,7 +63,7 @@ class RaftDriverTest {
     private final class State implements StateMachine {
         @Override
         public long appliedIndex() {
-            return applied.isEmpty() ? 0 : applied.get(applied.size() - 1);
+            return applied.isEmpty() ? 0 : applied.getLast();
         }
 
         @Override

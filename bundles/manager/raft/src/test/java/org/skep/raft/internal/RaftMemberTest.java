@@ -208,9 +208,12 @@ class RaftMemberTest {
         Set<Thread> after = new HashSet<>(Thread.getAllStackTraces().keySet());
         after.removeAll(before);
         // A thread may still be listed shortly after its executor has terminated.
-        Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(after)
-                .filteredOn(thread -> thread.isAlive() && !thread.getName().contains("surefire"))
-                .isEmpty());
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(after)
+                        .filteredOn(
+                                thread -> thread.isAlive() && !thread.getName().contains("surefire"))
+                        .isEmpty());
     }
 
     @Test

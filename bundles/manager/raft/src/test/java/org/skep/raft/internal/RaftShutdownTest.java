@@ -42,8 +42,9 @@ class RaftShutdownTest {
             manager.write("last");
         }
         // A pool terminates shortly before its last thread exits.
-        Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(threads())
-                .isEmpty());
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(threads()).isEmpty());
         for (Socket socket : silent) {
             socket.close();
         }

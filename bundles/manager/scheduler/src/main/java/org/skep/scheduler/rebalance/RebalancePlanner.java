@@ -194,8 +194,10 @@ public final class RebalancePlanner {
         List<TaskRequirements> movableServices = services.stream()
                 .filter(service -> simulation.hasMovableTask(service, from))
                 .toList();
-        PlacementNode to = findFirst(nodes, EMPTIEST_FIRST, node -> movableServices.stream()
-                .anyMatch(service -> improvesBalance(from, node, service)));
+        PlacementNode to = findFirst(
+                nodes,
+                EMPTIEST_FIRST,
+                node -> movableServices.stream().anyMatch(service -> improvesBalance(from, node, service)));
         if (to == null) {
             return false;
         }

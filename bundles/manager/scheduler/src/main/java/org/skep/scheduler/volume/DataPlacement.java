@@ -257,8 +257,10 @@ public final class DataPlacement {
             List<Task> members,
             BiFunction<List<PlacementNode>, MountSearch, List<PlacementNode>> preference) {
         Map<String, String> fenced = new HashMap<>();
-        new VolumeUse(draft).volumes(task).forEach(volume -> VolumeLocations.fenced(volume)
-                .forEach(copy -> fenced.put(copy.getNodeId(), WaitReasons.oldCopy(volume, copy))));
+        new VolumeUse(draft)
+                .volumes(task)
+                .forEach(volume -> VolumeLocations.fenced(volume)
+                        .forEach(copy -> fenced.put(copy.getNodeId(), WaitReasons.oldCopy(volume, copy))));
         List<PlacementNode> nodes = candidates.stream()
                 .filter(node -> !fenced.containsKey(node.nodeId()))
                 .toList();

@@ -226,8 +226,9 @@ public final class DrainMoves {
         }
         return index.all().stream()
                 .filter(node -> !StockEngine.runsOn(node.node()))
-                .filter(node -> requirements.stream().allMatch(required -> NodeFilter.findRejecting(node, required)
-                        .isEmpty()))
+                .filter(node -> requirements.stream()
+                        .allMatch(required ->
+                                NodeFilter.findRejecting(node, required).isEmpty()))
                 .filter(node -> group.stream()
                         .noneMatch(volume -> VolumeLocations.mustKeepData(volume, node.nodeId())
                                 || VolumeLocations.hasKeptExternalData(volume, node.nodeId())))

@@ -42,8 +42,9 @@ public final class MountSearches {
     public void beginPass(Instant time) {
         now = time;
         startedInPass.clear();
-        byTaskId.values().stream().filter(this::isExpired).forEach(entry -> entry.search()
-                .close());
+        byTaskId.values().stream()
+                .filter(this::isExpired)
+                .forEach(entry -> entry.search().close());
         byTaskId.values().removeIf(this::isExpired);
         answeredTaskIds.retainAll(byTaskId.keySet());
     }

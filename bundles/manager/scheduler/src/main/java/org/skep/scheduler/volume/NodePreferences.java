@@ -70,8 +70,9 @@ final class NodePreferences {
                 .or(() -> slot.previous()
                         .map(Task::getNodeId)
                         .filter(id -> hasUnrecordedData
-                                || locations().anyMatch(location -> location.getNodeId()
-                                        .equals(id))));
+                                || locations()
+                                        .anyMatch(
+                                                location -> location.getNodeId().equals(id))));
     }
 
     private Stream<VolumeLocation> locations() {
@@ -128,8 +129,9 @@ final class NodePreferences {
         // A reader may already run with an empty directory, and would not see the files on another node.
         for (Task member : members) {
             for (Volume volume : new SourceGroup(view).required(member)) {
-                best = prefer(best, node -> VolumeLocations.inUseOn(volume, node.nodeId())
-                        .isPresent());
+                best = prefer(
+                        best,
+                        node -> VolumeLocations.inUseOn(volume, node.nodeId()).isPresent());
             }
         }
         return best;
@@ -156,8 +158,10 @@ final class NodePreferences {
             // The operator has given up the data, and older files must not take its place.
             return prefer(nodes, node -> !hasFiles.test(node) && !hasOtherData(volume, node));
         }
-        List<PlacementNode> recorded = prefer(nodes, node -> VolumeLocations.records(volume).stream()
-                .anyMatch(record -> record.getNodeId().equals(node.nodeId())));
+        List<PlacementNode> recorded = prefer(
+                nodes,
+                node -> VolumeLocations.records(volume).stream()
+                        .anyMatch(record -> record.getNodeId().equals(node.nodeId())));
         return prefer(prefer(recorded, hasFiles), hasCopy);
     }
 

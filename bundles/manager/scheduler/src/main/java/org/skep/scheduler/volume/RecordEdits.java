@@ -34,11 +34,12 @@ public record RecordEdits(List<Volume> before, List<Volume> after) {
 
     /** Writes nothing, and returns false, if a record differs from the record on which the decision was based. */
     public boolean tryApply(Transaction tx) {
-        boolean isValid = before.stream().allMatch(seen -> tx.volumes()
-                .get(seen.getId())
-                .map(RecordEdits::withoutMeta)
-                .orElseGet(() -> HostPaths.newRecord(seen.getHostPath().getPath()))
-                .equals(seen));
+        boolean isValid = before.stream()
+                .allMatch(seen -> tx.volumes()
+                        .get(seen.getId())
+                        .map(RecordEdits::withoutMeta)
+                        .orElseGet(() -> HostPaths.newRecord(seen.getHostPath().getPath()))
+                        .equals(seen));
         after.stream()
                 .filter(record -> isValid && !before.contains(record))
                 .forEach(record -> SourceRecords.store(tx, record));

@@ -20,14 +20,16 @@ record VolumeNameConflicts(VolumeUse use) {
     }
 
     private Optional<String> find(Task task, Mount mount) {
-        return use.name(task, mount).flatMap(name -> use.view()
-                .volumes()
-                .named(name)
-                .map(Names::of)
-                .filter(existing -> !existing.equals(name) && VolumeUse.isTemplate(mount) && !wasUsed(task, name))
-                .map(existing -> "the volume name " + name + " differs from volume " + existing
-                        + " only in case: mount a volume with another name, or remove volume " + existing
-                        + ", which deletes its data"));
+        return use.name(task, mount)
+                .flatMap(name -> use.view()
+                        .volumes()
+                        .named(name)
+                        .map(Names::of)
+                        .filter(existing ->
+                                !existing.equals(name) && VolumeUse.isTemplate(mount) && !wasUsed(task, name))
+                        .map(existing -> "the volume name " + name + " differs from volume " + existing
+                                + " only in case: mount a volume with another name, or remove volume " + existing
+                                + ", which deletes its data"));
     }
 
     /** A service that already has data under the name keeps running. */

@@ -66,13 +66,11 @@ record WaitReasons(View view, NodeIndex index) {
             return where + ", which cannot start tasks: "
                     + node.getDescription().getProblem();
         }
-        String obstacle =
-                switch (node.getSpec().getAvailability()) {
-                    case DRAIN -> "is drained";
-                    case PAUSE -> "is paused";
-                    default ->
-                        "cannot take the task: " + new FilterRejections(List.of(info.get()), requirements).explain();
-                };
+        String obstacle = switch (node.getSpec().getAvailability()) {
+            case DRAIN -> "is drained";
+            case PAUSE -> "is paused";
+            default -> "cannot take the task: " + new FilterRejections(List.of(info.get()), requirements).explain();
+        };
         String failure = DrainRules.hasFailed(volume) && !volume.hasHostPath()
                 ? "; the move failed: " + volume.getMove().getError()
                 : "";

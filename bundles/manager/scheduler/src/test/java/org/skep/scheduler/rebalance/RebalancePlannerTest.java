@@ -137,8 +137,11 @@ class RebalancePlannerTest extends SchedulerFixture {
         node("n2");
         service("web");
         running("web", "n1", 2, task -> task);
-        running("web", "n1", 1, task -> task.setSlot(8)
-                .setRelocation(Relocation.newBuilder().setNodeId("n2")));
+        running(
+                "web",
+                "n1",
+                1,
+                task -> task.setSlot(8).setRelocation(Relocation.newBuilder().setNodeId("n2")));
         assertThat(scheduler.plan()).isEmpty();
 
         running("web", "n2", 1, task -> task.setSlot(8));

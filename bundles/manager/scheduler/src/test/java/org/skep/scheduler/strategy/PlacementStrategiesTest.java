@@ -62,11 +62,15 @@ class PlacementStrategiesTest extends SchedulerFixture {
         node("n1", labelled("zone", "a"));
         node("n2", labelled("zone", "b"));
         node("n3", labelled("zone", "b"));
-        tasks("web", 6, task -> spreadOver("node.labels.zone")
-                .apply(task)
-                .setSpec(task.getSpecBuilder()
-                        .setPlacement(
-                                task.getSpecBuilder().getPlacementBuilder().setStrategy("binpack"))));
+        tasks(
+                "web",
+                6,
+                task -> spreadOver("node.labels.zone")
+                        .apply(task)
+                        .setSpec(task.getSpecBuilder()
+                                .setPlacement(task.getSpecBuilder()
+                                        .getPlacementBuilder()
+                                        .setStrategy("binpack"))));
 
         assertThat(counts("web", "n1", "n2", "n3")).containsExactly(3L, 3L, 0L);
     }

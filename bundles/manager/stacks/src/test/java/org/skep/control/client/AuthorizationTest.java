@@ -65,31 +65,46 @@ class AuthorizationTest extends AuthorizationTestBase {
     static Stream<Arguments> calls() {
         return Stream.of(
                 row("list services", Role.VIEWER, control -> control.services().list()),
-                row("create a service", Role.OPERATOR, control -> control.services()
-                        .create(spec(task -> {}), BY)),
-                row("remove a stack", Role.OPERATOR, control -> control.leader()
-                        .list(
-                                leader -> leader.removeStack(LeaderStub.reference("none")),
-                                StackChangeList::getChangesList)),
-                row("create a secret", Role.OPERATOR, control -> control.secrets()
-                        .create(SecretSpec.newBuilder()
-                                .setAnnotations(named("key"))
-                                .setData(ByteString.copyFromUtf8("1"))
-                                .build())),
+                row(
+                        "create a service",
+                        Role.OPERATOR,
+                        control -> control.services().create(spec(task -> {}), BY)),
+                row(
+                        "remove a stack",
+                        Role.OPERATOR,
+                        control -> control.leader()
+                                .list(
+                                        leader -> leader.removeStack(LeaderStub.reference("none")),
+                                        StackChangeList::getChangesList)),
+                row(
+                        "create a secret",
+                        Role.OPERATOR,
+                        control -> control.secrets()
+                                .create(SecretSpec.newBuilder()
+                                        .setAnnotations(named("key"))
+                                        .setData(ByteString.copyFromUtf8("1"))
+                                        .build())),
                 row("log in", Role.OPERATOR, control -> control.registries().login("r", "{}")),
                 row("exec", Role.OPERATOR, control -> exec(control, "none")),
                 row("ps options", Role.OPERATOR, control -> control.taskAccess().processes("none", "e")),
                 row("remove a node", Role.ADMIN, control -> control.nodes().remove("a", false)),
-                row("read a token", Role.ADMIN, control -> control.clusters()
-                        .joinToken(NodeRole.NODE_ROLE_WORKER, false)),
-                row("read the unlock key", Role.ADMIN, control -> control.clusters()
-                        .unlockKey(false)),
+                row(
+                        "read a token",
+                        Role.ADMIN,
+                        control -> control.clusters().joinToken(NodeRole.NODE_ROLE_WORKER, false)),
+                row(
+                        "read the unlock key",
+                        Role.ADMIN,
+                        control -> control.clusters().unlockKey(false)),
                 row("back up", Role.ADMIN, control -> control.backups().take("b", "1")),
-                row("remove a user", Role.ADMIN, control -> control.leader()
-                        .call(leader -> leader.changeUser(UserChange.newBuilder()
-                                .setName("none")
-                                .setRemove(true)
-                                .build()))));
+                row(
+                        "remove a user",
+                        Role.ADMIN,
+                        control -> control.leader()
+                                .call(leader -> leader.changeUser(UserChange.newBuilder()
+                                        .setName("none")
+                                        .setRemove(true)
+                                        .build()))));
     }
 
     @BeforeEach
@@ -139,8 +154,11 @@ class AuthorizationTest extends AuthorizationTestBase {
                         true,
                         true,
                         volume("nfs", Map.of("type", "nfs", "device", ":/x", "o", "addr=files"))),
-                access("dropped capabilities", true, true, task -> task.getContainerBuilder()
-                        .addCapabilityDrop("ALL")),
+                access(
+                        "dropped capabilities",
+                        true,
+                        true,
+                        task -> task.getContainerBuilder().addCapabilityDrop("ALL")),
                 access("privileges", false, false, AuthorizationTestBase::privileged),
                 access("privileged step", false, false, AuthorizationTestBase::privilegedStep),
                 access("a bind mount", true, false, mount(Mount.Type.BIND, "/etc")),
@@ -159,16 +177,29 @@ class AuthorizationTest extends AuthorizationTestBase {
                         true,
                         false,
                         volume("", Map.of("type", "nfs", "device", "/", "o", "{{.Service.Name}}"))),
-                access("the host network", true, false, task -> task.addNetworksBuilder()
-                        .setTarget("host")),
-                access("a macvlan network", true, false, task -> task.addNetworksBuilder()
-                        .setTarget("macvlan")),
-                access("a capability", true, false, task -> task.getContainerBuilder()
-                        .addCapabilityAdd("CAP_SYS_ADMIN")),
-                access("no seccomp", true, false, task -> task.getContainerBuilder()
-                        .getPrivilegesBuilder()
-                        .getSeccompBuilder()
-                        .setMode(Privileges.SeccompOpts.SeccompMode.UNCONFINED)));
+                access(
+                        "the host network",
+                        true,
+                        false,
+                        task -> task.addNetworksBuilder().setTarget("host")),
+                access(
+                        "a macvlan network",
+                        true,
+                        false,
+                        task -> task.addNetworksBuilder().setTarget("macvlan")),
+                access(
+                        "a capability",
+                        true,
+                        false,
+                        task -> task.getContainerBuilder().addCapabilityAdd("CAP_SYS_ADMIN")),
+                access(
+                        "no seccomp",
+                        true,
+                        false,
+                        task -> task.getContainerBuilder()
+                                .getPrivilegesBuilder()
+                                .getSeccompBuilder()
+                                .setMode(Privileges.SeccompOpts.SeccompMode.UNCONFINED)));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -285,37 +316,51 @@ class AuthorizationTest extends AuthorizationTestBase {
     static Stream<Arguments> indirectChanges() {
         return Stream.of(
                 action("mount", control -> control.services().create(other(mount(Mount.Type.VOLUME, "code")), BY)),
-                action("mount through a template", control -> control.services()
-                        .create(other(mount(Mount.Type.VOLUME, "co{{\"de\"}}")), BY)),
-                action("mount a slot's volume", control -> control.services()
-                        .create(other(mount(Mount.Type.VOLUME, "web-2")), BY)),
-                action("create a slot's volume", control -> control.leader()
-                        .call(leader -> leader.createVolume(VolumeSpec.newBuilder()
-                                .setAnnotations(named("web-2"))
-                                .build()))),
-                action("change the policy by creating again", control -> control.leader()
-                        .call(leader -> leader.createVolume(VolumeSpec.newBuilder()
-                                .setAnnotations(named("code"))
-                                .setRelocate(RelocatePolicy.EMPTY)
-                                .build()))),
-                action("use a node", control -> control.leader()
-                        .call(leader -> leader.updateVolume(
-                                updateOfCode().setUseNode("none").build()))),
-                action("start empty", control -> control.leader()
-                        .call(leader -> leader.updateVolume(
-                                updateOfCode().setStartEmpty(true).build()))),
-                action("create in the engine", control -> control.hostAccess()
-                        .createVolume("code", Driver.getDefaultInstance())),
+                action(
+                        "mount through a template",
+                        control -> control.services().create(other(mount(Mount.Type.VOLUME, "co{{\"de\"}}")), BY)),
+                action(
+                        "mount a slot's volume",
+                        control -> control.services().create(other(mount(Mount.Type.VOLUME, "web-2")), BY)),
+                action(
+                        "create a slot's volume",
+                        control -> control.leader()
+                                .call(leader -> leader.createVolume(VolumeSpec.newBuilder()
+                                        .setAnnotations(named("web-2"))
+                                        .build()))),
+                action(
+                        "change the policy by creating again",
+                        control -> control.leader()
+                                .call(leader -> leader.createVolume(VolumeSpec.newBuilder()
+                                        .setAnnotations(named("code"))
+                                        .setRelocate(RelocatePolicy.EMPTY)
+                                        .build()))),
+                action(
+                        "use a node",
+                        control -> control.leader()
+                                .call(leader -> leader.updateVolume(
+                                        updateOfCode().setUseNode("none").build()))),
+                action(
+                        "start empty",
+                        control -> control.leader()
+                                .call(leader -> leader.updateVolume(
+                                        updateOfCode().setStartEmpty(true).build()))),
+                action(
+                        "create in the engine",
+                        control -> control.hostAccess().createVolume("code", Driver.getDefaultInstance())),
                 action(
                         "add a route",
-                        control -> update(control, web -> web.getAnnotationsBuilder()
-                                .putLabels("skep.route", "example.com:9000"))),
+                        control -> update(
+                                control,
+                                web -> web.getAnnotationsBuilder().putLabels("skep.route", "example.com:9000"))),
                 action(
                         "publish a port",
-                        control -> update(control, web -> web.getEndpointBuilder()
-                                .addPortsBuilder()
-                                .setTargetPort(9000)
-                                .setPublishMode(PortConfig.PublishMode.HOST))));
+                        control -> update(
+                                control,
+                                web -> web.getEndpointBuilder()
+                                        .addPortsBuilder()
+                                        .setTargetPort(9000)
+                                        .setPublishMode(PortConfig.PublishMode.HOST))));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -353,9 +398,11 @@ class AuthorizationTest extends AuthorizationTestBase {
                     control.volumes().get("code");
                 }))
                 .isEmpty();
-        assertThat(outcome(Role.ADMIN, control -> control.leader()
-                        .call(leader -> leader.updateVolume(
-                                updateOfCode().setStartEmpty(true).build()))))
+        assertThat(outcome(
+                        Role.ADMIN,
+                        control -> control.leader()
+                                .call(leader -> leader.updateVolume(
+                                        updateOfCode().setStartEmpty(true).build()))))
                 .isEmpty();
     }
 
@@ -365,8 +412,10 @@ class AuthorizationTest extends AuthorizationTestBase {
         givenTask(other(mount(Mount.Type.VOLUME, "code")));
         restrict(true);
 
-        assertThat(outcome(Role.OPERATOR, control -> control.hostAccess()
-                        .modifyTask(control.tasks().get("task"))))
+        assertThat(outcome(
+                        Role.OPERATOR,
+                        control ->
+                                control.hostAccess().modifyTask(control.tasks().get("task"))))
                 .isEqualTo("FORBIDDEN");
     }
 
@@ -377,8 +426,9 @@ class AuthorizationTest extends AuthorizationTestBase {
 
         assertThat(outcome(Role.OPERATOR, control -> control.services().remove("web")))
                 .isEmpty();
-        assertThat(outcome(Role.OPERATOR, control -> control.services()
-                        .create(other(mount(Mount.Type.VOLUME, "code")), BY)))
+        assertThat(outcome(
+                        Role.OPERATOR,
+                        control -> control.services().create(other(mount(Mount.Type.VOLUME, "code")), BY)))
                 .isEqualTo("FORBIDDEN");
     }
 
@@ -407,11 +457,13 @@ class AuthorizationTest extends AuthorizationTestBase {
     @Test
     void restrictedOperatorCannotStartHostProcess() throws InterruptedException {
         restrict(true);
-        changeNode("a", node -> node.getDescriptionBuilder()
-                .getEngineBuilder()
-                .addPluginsBuilder()
-                .setType("Runtime")
-                .setName("process"));
+        changeNode(
+                "a",
+                node -> node.getDescriptionBuilder()
+                        .getEngineBuilder()
+                        .addPluginsBuilder()
+                        .setType("Runtime")
+                        .setName("process"));
         givenTask(spec(task -> {}));
         ServiceSpec elsewhere = spec(task -> task.getPlacementBuilder().addConstraints("node.hostname!=host-a"));
 
@@ -479,12 +531,15 @@ class AuthorizationTest extends AuthorizationTestBase {
         managers.get("a").local.drivers().bindNetwork(new FakeOverlayDriver(), properties);
         restrict(true);
 
-        assertThat(outcome(Role.OPERATOR, control -> control.leader()
-                        .call(leader -> leader.createNetwork(NetworkSpec.newBuilder()
-                                .setAnnotations(named("net"))
-                                .setDriverConfig(
-                                        Driver.newBuilder().setName("plugin").putOptions(option, "1"))
-                                .build()))))
+        assertThat(outcome(
+                        Role.OPERATOR,
+                        control -> control.leader()
+                                .call(leader -> leader.createNetwork(NetworkSpec.newBuilder()
+                                        .setAnnotations(named("net"))
+                                        .setDriverConfig(Driver.newBuilder()
+                                                .setName("plugin")
+                                                .putOptions(option, "1"))
+                                        .build()))))
                 .isEqualTo(outcome);
     }
 
@@ -515,10 +570,12 @@ class AuthorizationTest extends AuthorizationTestBase {
 
     @Test
     void userChangeWarnsAboutDockerdButNotAboutAJoiningNode() {
-        changeNode("a", node -> node.getDescriptionBuilder()
-                .getEngineBuilder()
-                .clearPlugins()
-                .setEngineVersion("28.0.0"));
+        changeNode(
+                "a",
+                node -> node.getDescriptionBuilder()
+                        .getEngineBuilder()
+                        .clearPlugins()
+                        .setEngineVersion("28.0.0"));
         changeNode("b", node -> node.clearDescription());
 
         UserChangeResult result = control.leader()

@@ -87,10 +87,11 @@ class LimitedUserTest extends AuthorizationTestBase {
     }
 
     private static Consumer<TaskSpec.Builder> mountOf(String stack, String volume) {
-        return mount(Mount.Type.VOLUME, volume).andThen(task -> task.getContainerBuilder()
-                .getMountsBuilder(0)
-                .getVolumeOptionsBuilder()
-                .putLabels(Stacks.LABEL, stack));
+        return mount(Mount.Type.VOLUME, volume)
+                .andThen(task -> task.getContainerBuilder()
+                        .getMountsBuilder(0)
+                        .getVolumeOptionsBuilder()
+                        .putLabels(Stacks.LABEL, stack));
     }
 
     private String attempt(Call call) throws InterruptedException {

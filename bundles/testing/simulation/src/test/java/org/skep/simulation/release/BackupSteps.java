@@ -135,7 +135,7 @@ final class BackupSteps {
     void check() throws InterruptedException {
         checkRepository();
         List<LossReport.Line> status = target.status();
-        boolean inNewestBackup = !backups.isEmpty() && isComplete(backups.get(backups.size() - 1));
+        boolean inNewestBackup = !backups.isEmpty() && isComplete(backups.getLast());
         assertThat(status.get(0).loss().startsWith("Changes"))
                 .as("whether the status shows the state as saved")
                 .isEqualTo(!backups.isEmpty());

@@ -23,9 +23,10 @@ record Invariants(Shop shop, ReleaseModel model) {
         shop.swarm.view().tasks().all().stream()
                 .filter(task -> task.getStatus().getState() == TaskState.RUNNING)
                 .forEach(this::checkRestartable);
-        shop.tasks(ShopFiles.name(Key.AGENT)).forEach(task -> assertThat(config(task))
-                .as("the script with host access")
-                .isEqualTo(ShopFiles.ADMIN_SCRIPT));
+        shop.tasks(ShopFiles.name(Key.AGENT))
+                .forEach(task -> assertThat(config(task))
+                        .as("the script with host access")
+                        .isEqualTo(ShopFiles.ADMIN_SCRIPT));
         checkWeb();
         for (Key service : new TreeSet<>(Key.OPTIONAL_SERVICES)) {
             assertThat(shop.tasks(ShopFiles.name(service)).stream()
@@ -97,9 +98,10 @@ record Invariants(Shop shop, ReleaseModel model) {
                             model.serving.get(model.serving.has(key) ? key : Key.AUTH),
                             model.declared().get(key));
         }
-        view.resources(Passwords.TYPE).forEach(users -> assertThat(users.value().error())
-                .as("the error of a password list")
-                .isEmpty());
+        view.resources(Passwords.TYPE)
+                .forEach(users -> assertThat(users.value().error())
+                        .as("the error of a password list")
+                        .isEmpty());
     }
 
     private Facts facts(Task task) {

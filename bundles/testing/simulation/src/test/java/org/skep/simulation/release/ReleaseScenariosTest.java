@@ -333,8 +333,12 @@ class ReleaseScenariosTest {
             assertRefused(
                     secret.equals("missing") ? "NOT_FOUND" : "SECRET_UNUSABLE",
                     "the certificate of route a.test",
-                    () -> deploy(ADMIN, withWeb(FIRST, web -> web.getAnnotationsBuilder()
-                            .putLabels("skep.route", "a.test:80,tls=secret:" + secret))));
+                    () -> deploy(
+                            ADMIN,
+                            withWeb(
+                                    FIRST,
+                                    web -> web.getAnnotationsBuilder()
+                                            .putLabels("skep.route", "a.test:80,tls=secret:" + secret))));
         }
     }
 
@@ -377,8 +381,10 @@ class ReleaseScenariosTest {
                                 true),
                         new FakeSession());
 
-        assertRefused("IN_USE", "the Git deploy of stack shop", () -> shop.as(ADMIN)
-                .call(leader -> leader.removeSecret(LeaderStub.reference("shop_git"))));
+        assertRefused(
+                "IN_USE",
+                "the Git deploy of stack shop",
+                () -> shop.as(ADMIN).call(leader -> leader.removeSecret(LeaderStub.reference("shop_git"))));
     }
 
     @Test
@@ -431,9 +437,11 @@ class ReleaseScenariosTest {
     @Test
     void updateInItsMonitoringPeriodIsNoRollbackTarget() throws InterruptedException {
         deploy(FIRST);
-        deploy(ADMIN, withWeb(FIRST.with(Key.IMAGE, "good2"), web -> web.getUpdateBuilder()
-                .getMonitorBuilder()
-                .setSeconds(600)));
+        deploy(
+                ADMIN,
+                withWeb(
+                        FIRST.with(Key.IMAGE, "good2"),
+                        web -> web.getUpdateBuilder().getMonitorBuilder().setSeconds(600)));
         shop.updateContent(ADMIN, ContentMethods.SECRETS, "shop_secret", "secret2");
 
         shop.rollBackWeb(ADMIN);
@@ -588,9 +596,11 @@ class ReleaseScenariosTest {
     @Test
     void rollbackKeepsTheRotationOfASecretThatTheCanaryDropped() throws InterruptedException {
         deploy(FIRST);
-        deploy(ADMIN, withWeb(CANARY, web -> web.getTaskBuilder()
-                .getContainerBuilder()
-                .clearSecrets()));
+        deploy(
+                ADMIN,
+                withWeb(
+                        CANARY,
+                        web -> web.getTaskBuilder().getContainerBuilder().clearSecrets()));
         shop.updateContent(ADMIN, ContentMethods.SECRETS, "shop_secret", "rotated");
 
         rollBack();
@@ -704,9 +714,11 @@ class ReleaseScenariosTest {
         }
         Facts files = FIRST.with(Key.AUTH, "shop_users");
         deploy(files);
-        deploy(ADMIN, withWeb(files.with(Key.IMAGE, "good2"), web -> web.getUpdateBuilder()
-                .getDelayBuilder()
-                .setSeconds(600)));
+        deploy(
+                ADMIN,
+                withWeb(
+                        files.with(Key.IMAGE, "good2"),
+                        web -> web.getUpdateBuilder().getDelayBuilder().setSeconds(600)));
 
         shop.updateWeb(ADMIN, web -> ShopFiles.setRoutes(web, files.with(Key.AUTH, "shop_team")));
         shop.swarm.settle();
@@ -813,10 +825,12 @@ class ReleaseScenariosTest {
     @ValueSource(booleans = {true, false})
     void noTaskStopsForAReplacementThatFitsOnNoNode(boolean constraint) throws InterruptedException {
         for (Node host : shop.swarm.view().nodes().all()) {
-            shop.swarm.changeNode(host.getId(), node -> node.getDescriptionBuilder()
-                    .getResourcesBuilder()
-                    .setNanoCpus(1)
-                    .setMemoryBytes(1L << 30));
+            shop.swarm.changeNode(
+                    host.getId(),
+                    node -> node.getDescriptionBuilder()
+                            .getResourcesBuilder()
+                            .setNanoCpus(1)
+                            .setMemoryBytes(1L << 30));
         }
         deploy(FIRST);
         List<Task> tasks = shop.tasks(WEB);
@@ -940,8 +954,11 @@ class ReleaseScenariosTest {
     @Test
     void rollbackOfARenameStopsNoTaskForAnImageThatIsGone() throws InterruptedException {
         deploy(FIRST);
-        deploy(ADMIN, withWeb(FIRST.with(Key.IMAGE, "good2"), web -> web.getAnnotationsBuilder()
-                .setName("shop_app")));
+        deploy(
+                ADMIN,
+                withWeb(
+                        FIRST.with(Key.IMAGE, "good2"),
+                        web -> web.getAnnotationsBuilder().setName("shop_app")));
         shop.swarm.agents.missingImages.add("app:good1");
 
         assertRefused("IMAGE_MISSING", "app:good1", this::rollBack);

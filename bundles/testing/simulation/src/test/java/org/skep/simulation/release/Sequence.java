@@ -187,7 +187,7 @@ final class Sequence implements AutoCloseable {
 
     private Facts files() {
         return switch (random.nextInt(8)) {
-            case 0 -> deployed.get(deployed.size() - 1);
+            case 0 -> deployed.getLast();
             case 1 -> pick(deployed);
             case 2 ->
                 withContents(model.declared(), model.serving.get(Key.CONFIG), model.serving.get(Key.SECRET))
@@ -365,8 +365,10 @@ final class Sequence implements AutoCloseable {
         String secret = pick(MANUAL_SECRETS);
         switch (random.nextInt(3)) {
             case 0 -> {
-                if (attempt("secret rm", secret, () -> shop.as(user)
-                                .call(leader -> leader.removeSecret(LeaderStub.reference(secret))))
+                if (attempt(
+                                "secret rm",
+                                secret,
+                                () -> shop.as(user).call(leader -> leader.removeSecret(LeaderStub.reference(secret))))
                         && secret.equals("shop_token")) {
                     // As in Docker, a new secret with the same name does not replace the removed secret.
                     model.previous = model.previous.filter(state -> !state.has(Key.TOKEN));
@@ -404,15 +406,22 @@ final class Sequence implements AutoCloseable {
         Key key = pick(List.of(Key.AGENT, Key.EXTRA));
         String name = ShopFiles.name(key);
         if (model.serving.has(key)) {
-            if (command("service rm", name, false, () -> shop.as(user)
-                    .call(leader -> leader.removeService(LeaderStub.reference(name))))) {
+            if (command(
+                    "service rm",
+                    name,
+                    false,
+                    () -> shop.as(user).call(leader -> leader.removeService(LeaderStub.reference(name))))) {
                 model.serving = model.serving.with(key, "");
             }
         } else if (key == Key.EXTRA
-                && command("service create", name, false, () -> shop.as(user)
-                        .call(leader -> leader.createService(CreateServiceRequest.newBuilder()
-                                .setSpec(ShopFiles.service(name, "extra"))
-                                .build())))) {
+                && command(
+                        "service create",
+                        name,
+                        false,
+                        () -> shop.as(user)
+                                .call(leader -> leader.createService(CreateServiceRequest.newBuilder()
+                                        .setSpec(ShopFiles.service(name, "extra"))
+                                        .build())))) {
             model.serving = model.serving.with(key, "extra");
         }
     }

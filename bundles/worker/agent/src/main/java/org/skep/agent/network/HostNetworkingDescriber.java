@@ -94,9 +94,11 @@ public final class HostNetworkingDescriber {
     }
 
     private static void addLanRanges(LanRanges.Builder message, List<LanRange> ranges) {
-        ranges.stream().limit(MAX_LAN_RANGES).forEach(range -> message.addRangesBuilder()
-                .setEngineNetworkId(truncate(range.engineNetworkId()))
-                .setCidr(truncate(range.cidr())));
+        ranges.stream()
+                .limit(MAX_LAN_RANGES)
+                .forEach(range -> message.addRangesBuilder()
+                        .setEngineNetworkId(truncate(range.engineNetworkId()))
+                        .setCidr(truncate(range.cidr())));
     }
 
     /**

@@ -132,9 +132,10 @@ public final class NetworkMapCache implements SwarmNetworks, AssignedNetworks {
     /** Whether this host's DNS server, load balancing rules or proxies may still send new connections to the task. */
     public boolean mayRouteTo(String taskId) {
         return isServing(map, taskId)
-                || appliedMaps.stream().anyMatch(applied -> applied.get()
-                        .map(routes -> isServing(routes, taskId))
-                        .orElse(true));
+                || appliedMaps.stream()
+                        .anyMatch(applied -> applied.get()
+                                .map(routes -> isServing(routes, taskId))
+                                .orElse(true));
     }
 
     private static boolean isServing(NetworkMap map, String taskId) {

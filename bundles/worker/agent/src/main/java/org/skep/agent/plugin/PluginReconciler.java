@@ -31,7 +31,10 @@ public final class PluginReconciler {
     public PluginReconciler(Loop loop, ExecutorService blockingExecutor) {
         this.loop = loop;
         reconciler = new RetryingReconciler<>(
-                loop, blockingExecutor, new Status(List.of(), 0), status -> status.plugins().stream()
+                loop,
+                blockingExecutor,
+                new Status(List.of(), 0),
+                status -> status.plugins().stream()
                         .allMatch(plugin -> plugin.getProblem().isEmpty()));
     }
 

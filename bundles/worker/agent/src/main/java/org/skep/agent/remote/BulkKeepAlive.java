@@ -60,7 +60,7 @@ final class BulkKeepAlive<T> implements MessageSink<T> {
 
     @Override
     public CompletionStage<Void> take(T message) {
-        return incoming.take(message).whenComplete((unused, failure) -> {
+        return incoming.take(message).whenComplete((_, failure) -> {
             if (failure != null) {
                 // This cancels the stream without a further call to this object.
                 timer.cancel(false);

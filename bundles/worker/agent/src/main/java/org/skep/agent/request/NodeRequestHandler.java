@@ -85,28 +85,43 @@ public final class NodeRequestHandler {
                 }
 
                 case PATHS ->
-                    respondInBackground(request, session, () -> FromNode.newBuilder()
-                            .setPaths(networkProbe.check(request.getPaths()))
-                            .build());
+                    respondInBackground(
+                            request,
+                            session,
+                            () -> FromNode.newBuilder()
+                                    .setPaths(networkProbe.check(request.getPaths()))
+                                    .build());
                 case VOLUME ->
-                    respondInBackground(request, session, () -> FromNode.newBuilder()
-                            .setVolume(new VolumeDeleter(attachments).delete(request.getVolume()))
-                            .build());
+                    respondInBackground(
+                            request,
+                            session,
+                            () -> FromNode.newBuilder()
+                                    .setVolume(new VolumeDeleter(attachments).delete(request.getVolume()))
+                                    .build());
                 case VOLUME_QUERY ->
-                    respondInBackground(request, session, () -> FromNode.newBuilder()
-                            .setVolumeReport(new VolumeReporter(attachments).report(request.getVolumeQuery()))
-                            .build());
+                    respondInBackground(
+                            request,
+                            session,
+                            () -> FromNode.newBuilder()
+                                    .setVolumeReport(new VolumeReporter(attachments).report(request.getVolumeQuery()))
+                                    .build());
                 case PROCESSES -> {
                     ProcessLister lister =
                             new ProcessLister(findRunning(request.getProcesses().getTaskId()));
-                    respondInBackground(request, session, () -> FromNode.newBuilder()
-                            .setProcesses(lister.listProcesses(request.getProcesses()))
-                            .build());
+                    respondInBackground(
+                            request,
+                            session,
+                            () -> FromNode.newBuilder()
+                                    .setProcesses(lister.listProcesses(request.getProcesses()))
+                                    .build());
                 }
                 case ACCESS ->
-                    respondInBackground(request, session, () -> FromNode.newBuilder()
-                            .setAccess(userAccessCopy.update(request.getAccess()))
-                            .build());
+                    respondInBackground(
+                            request,
+                            session,
+                            () -> FromNode.newBuilder()
+                                    .setAccess(userAccessCopy.update(request.getAccess()))
+                                    .build());
                 case IMAGE_PULL -> respondInBackground(request, session, () -> images.pull(request.getImagePull()));
                 case LOG_DELETION ->
                     respondInBackground(request, session, logDeleter.prepare(request.getLogDeletion()));
@@ -129,9 +144,10 @@ public final class NodeRequestHandler {
                 .setCode(ErrorCodes.BUNDLE_STOPPED)
                 .setMessage("the bundle for the request \"" + type + "\" is stopped; on that node, find the bundle with"
                         + " \"bundle ls\", and start it with \"bundle start\"");
-        respondInBackground(request, session, () -> FromNode.newBuilder()
-                .setProblem(problem)
-                .build());
+        respondInBackground(
+                request,
+                session,
+                () -> FromNode.newBuilder().setProblem(problem).build());
     }
 
     private void respondInBackground(

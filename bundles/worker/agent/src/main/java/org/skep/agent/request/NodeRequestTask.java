@@ -25,7 +25,7 @@ public final class NodeRequestTask implements MessageSink<ToNode> {
     public CompletionStage<?> start(Executor blockingExecutor, MessageSink<FromNode> responseStream) {
         blockingExecutor.execute(work);
         return response.thenAccept(
-                result -> responseStream.take(result).whenComplete((unused, failure) -> responseStream.end()));
+                result -> responseStream.take(result).whenComplete((_, failure) -> responseStream.end()));
     }
 
     @Override

@@ -154,7 +154,7 @@ final class TaskExecSession implements ExecSink, MessageSink<ToNode> {
 
     private void sendLast(ExecOutput.Builder output) {
         if (!closed) {
-            responseStream.take(message(output)).whenComplete((unused, failure) -> responseStream.end());
+            responseStream.take(message(output)).whenComplete((_, failure) -> responseStream.end());
             close();
         }
     }

@@ -43,10 +43,11 @@ public record VolumeReporter(TaskAttachments attachments) {
             }
             for (String path : query.getPathsList()) {
                 // With the lock, a file system that hangs blocks only one thread, however often the leader asks.
-                attachments.withUsers(path, none -> report.putPaths(
-                                path, attachments.volumes().describe(Path.of(path)))
-                        .putPathIds(path, attachments.volumes().identify(Path.of(path)))
-                        .putDirectories(path, attachments.volumes().directoryOfPath(Path.of(path))));
+                attachments.withUsers(
+                        path,
+                        none -> report.putPaths(path, attachments.volumes().describe(Path.of(path)))
+                                .putPathIds(path, attachments.volumes().identify(Path.of(path)))
+                                .putDirectories(path, attachments.volumes().directoryOfPath(Path.of(path))));
             }
         } catch (RuntimeException | LinkageError e) {
             LOG.debug("cannot report on volumes", e);

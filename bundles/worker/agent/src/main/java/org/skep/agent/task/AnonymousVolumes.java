@@ -32,7 +32,7 @@ record AnonymousVolumes(WorkerTask record) {
     /** Returns the volumes by target. A mount without a recorded volume has a volume that is named after the task. */
     Map<String, ReplicaVolume> all() {
         Map<String, ReplicaVolume> all = new TreeMap<>(record.getAnonymousVolumesMap());
-        declared().forEach((target, mount) -> all.computeIfAbsent(target, unused -> newVolume(mount)));
+        declared().forEach((target, mount) -> all.computeIfAbsent(target, _ -> newVolume(mount)));
         return all;
     }
 
@@ -139,7 +139,7 @@ record AnonymousVolumes(WorkerTask record) {
         usedBelow.add(describeMountsAbove(target));
         Set<String> covered = new TreeSet<>(volume.getCoveredVolumesList());
         mountsAbove(target)
-                .max(Comparator.comparing(mount -> target(mount).length()))
+                .max(Comparator.comparingInt(mount -> target(mount).length()))
                 .filter(nearest ->
                         nearest.getType() == Mount.Type.VOLUME && isSource(nearest) && !nearest.getReadonly())
                 .ifPresent(nearest -> covered.add(nearest.getSource()));

@@ -182,8 +182,9 @@ final class ReplicaVolumeTracker {
         VolumeDescription description =
                 new VolumeDescription(volume.getName(), volume.getDriver().getOptionsMap());
         try (DriverCallTracker.Scope call = calls.begin(
-                task, "volume driver " + driver + " to remove volume " + volume.getName(), () -> volumes.drivers()
-                        .volumeDriver(driver))) {
+                task,
+                "volume driver " + driver + " to remove volume " + volume.getName(),
+                () -> volumes.drivers().volumeDriver(driver))) {
             // The engine has created the volumes of an image, so those volumes lack Skep's label.
             TaskAttachments.release(() -> volumes.delete(driver, description, /* external= */ true));
         }

@@ -309,9 +309,10 @@ public final class TaskManager {
     }
 
     private void runInBackground(InterruptibleWork.Work<Outcome> work, boolean terminates, Consumer<Outcome> onDone) {
-        InterruptibleWork<Outcome> action =
-                new InterruptibleWork<>(() -> attempt(work), new Outcome.Interrupted(), outcome -> context.loop()
-                        .execute(() -> onActionDone(outcome, onDone)));
+        InterruptibleWork<Outcome> action = new InterruptibleWork<>(
+                () -> attempt(work),
+                new Outcome.Interrupted(),
+                outcome -> context.loop().execute(() -> onActionDone(outcome, onDone)));
         running = Optional.of(new RunningAction(action, terminates));
         context.blockingExecutor().execute(action);
     }

@@ -49,8 +49,10 @@ final class TaskNetworks {
     }
 
     void restore(WorkerTask record) {
-        record.getNetworkNamesMap().keySet().forEach(network -> users(taskIdsByNetwork, network)
-                .add(record.getTask().getId()));
+        record.getNetworkNamesMap()
+                .keySet()
+                .forEach(network ->
+                        users(taskIdsByNetwork, network).add(record.getTask().getId()));
     }
 
     void attach(TaskRecord record) throws InterruptedException {

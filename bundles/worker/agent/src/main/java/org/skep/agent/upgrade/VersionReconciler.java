@@ -25,8 +25,10 @@ public final class VersionReconciler {
     public VersionReconciler(String runningVersion, Loop loop, ExecutorService blockingExecutor) {
         this.runningVersion = runningVersion;
         reconciler = new RetryingReconciler<>(
-                loop, blockingExecutor, HostVersion.getDefaultInstance(), status -> status.getProblem()
-                        .isEmpty());
+                loop,
+                blockingExecutor,
+                HostVersion.getDefaultInstance(),
+                status -> status.getProblem().isEmpty());
     }
 
     /** The upgrade status, as reported to managers. May be called from any thread. */

@@ -178,8 +178,9 @@ class RemoteDispatcherTest {
     @Test
     void receivesMessagesAndSendsHeartbeats() {
         open();
-        assertThat(events.sessionMessages).singleElement().matches(message -> message.getSessionId()
-                .equals("s1"));
+        assertThat(events.sessionMessages)
+                .singleElement()
+                .matches(message -> message.getSessionId().equals("s1"));
         eventually("assignments", () -> events.assignments.size() == 1);
         eventually("several heartbeats", () -> manager.beats.size() > 1);
         assertThat(manager.beats).allMatch(beat -> beat.getSessionId().equals("s1"));
@@ -292,8 +293,9 @@ class RemoteDispatcherTest {
         WorkerSession session = open();
         eventually("assignments", () -> events.assignments.size() == 1);
         session.close();
-        eventually("the stream is cancelled", () -> ((io.grpc.stub.ServerCallStreamObserver<?>) manager.facts.get(0))
-                .isCancelled());
+        eventually(
+                "the stream is cancelled",
+                () -> ((io.grpc.stub.ServerCallStreamObserver<?>) manager.facts.get(0)).isCancelled());
         assertThat(events.closed).isEmpty();
         assertThat(refusals).isEmpty();
     }

@@ -232,7 +232,7 @@ public final class DockerRuntime implements RuntimeDriver {
         if (directories.isEmpty()) {
             return List.of();
         }
-        EngineDiskUsage usage = new EngineDiskUsage(directories.get(0), directories.get(directories.size() - 1));
+        EngineDiskUsage usage = new EngineDiskUsage(directories.get(0), directories.getLast());
         List<DiskConsumer> consumers = new ArrayList<>(usage.logs(get("/containers/json?all=1")));
         try {
             consumers.addAll(usage.data(get("/system/df")));

@@ -132,8 +132,9 @@ class EngineRestartTest {
             Instant later = Instant.now()
                     .plus(interrupted.container().stopGracePeriod())
                     .plusSeconds(6);
-            eventually("a shutdown would have stopped both containers", () -> Instant.now()
-                    .isAfter(later));
+            eventually(
+                    "a shutdown would have stopped both containers",
+                    () -> Instant.now().isAfter(later));
             engine.stop();
             engine.start();
 

@@ -145,8 +145,9 @@ class MisbehavingTasksTest {
         for (int attempt = 0; attempt < 5; attempt++) {
             RecordingExec output = new RecordingExec();
             Exec exec = task.exec(shell("(sleep 0.1; echo reading) & " + reader + "; : >/committed"), output);
-            eventually("the command reads", () -> !output.text(LogSink.Stream.STDOUT)
-                    .isEmpty());
+            eventually(
+                    "the command reads",
+                    () -> !output.text(LogSink.Stream.STDOUT).isEmpty());
             exec.close();
         }
 

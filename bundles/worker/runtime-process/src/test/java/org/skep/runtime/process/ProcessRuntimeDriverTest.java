@@ -121,9 +121,11 @@ class ProcessRuntimeDriverTest extends ExecContract {
         TaskController running =
                 running(task(shell("cp \"$(command -v sleep)\" './" + name + "'; exec './" + name + "' 1000")));
         Path itself = Path.of("/proc", Long.toString(running.status().pid()), "exe");
-        eventually("the process has set its name", () -> itself.toRealPath()
-                .toString()
-                .startsWith(tasks().toRealPath().toString()));
+        eventually(
+                "the process has set its name",
+                () -> itself.toRealPath()
+                        .toString()
+                        .startsWith(tasks().toRealPath().toString()));
         assertThat(running.usage()).isPresent();
         long pid = running.status().pid();
         assertThat(ProcessHandle.of(pid)).isPresent();
@@ -389,8 +391,10 @@ class ProcessRuntimeDriverTest extends ExecContract {
                 running(task(shell("echo $PORT $SKEP_PORT_8080 $SKEP_PORT_53_UDP; exec sleep 60"), ports));
         List<PublishedPort> published = controller.status().ports();
         int tcp = published.get(0).published();
-        eventually("the ports are printed", () -> log(controller, ALL)
-                .equals(List.of(tcp + " " + tcp + " " + published.get(1).published())));
+        eventually(
+                "the ports are printed",
+                () -> log(controller, ALL)
+                        .equals(List.of(tcp + " " + tcp + " " + published.get(1).published())));
         TaskController second = controller(
                 task(shell("exec sleep 60"), List.of(new PublishedPort(PublishedPort.Protocol.TCP, 80, tcp))));
         second.prepare();

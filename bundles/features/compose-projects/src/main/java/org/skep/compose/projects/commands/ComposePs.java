@@ -104,9 +104,11 @@ public final class ComposePs extends ServicesCommand implements Validatable {
         ProjectServices projectServices = projectServices(session);
         List<Task> tasks = new ArrayList<>();
         // Only the newest task of each slot is listed. "stack ps" shows the task history.
-        projectServices.find(services).forEach(service -> projectServices.newestTasks(service).stream()
-                .filter(filter)
-                .forEach(tasks::add));
+        projectServices
+                .find(services)
+                .forEach(service -> projectServices.newestTasks(service).stream()
+                        .filter(filter)
+                        .forEach(tasks::add));
         if (options.quiet()) {
             // Unlike in other list commands, --quiet overrides --format.
             return new Outcome.Text(
@@ -153,9 +155,11 @@ public final class ComposePs extends ServicesCommand implements Validatable {
             return task -> all || TaskStatuses.isLive(task);
         }
         return new FilterOption(allFilters, command)
-                .toPredicate(
-                        new FilterKeys<Task>().oneOf("status", ContainerStates.ALL, (task, status) -> state.apply(task)
-                                .equals(status)));
+                .toPredicate(new FilterKeys<Task>()
+                        .oneOf(
+                                "status",
+                                ContainerStates.ALL,
+                                (task, status) -> state.apply(task).equals(status)));
     }
 
     private static String command(ContainerSpec container, boolean noTrunc) {

@@ -190,9 +190,10 @@ class ComposeCommandsTest {
         assertThat(web.getEndpoint().getPorts(0).getPublishMode()).isEqualTo(PublishMode.HOST);
         assertThat(web.getTask().getNetworks(0).getAliasesList()).contains("web", "front");
         assertThat(deployed(1).getTask().getRestart().getCondition()).isEqualTo(RestartCondition.ANY);
-        assertThat(control.stacks.deployed.getNetworksList()).singleElement().satisfies(network -> assertThat(
-                        network.getDriverConfig().getName())
-                .isEqualTo("bridge"));
+        assertThat(control.stacks.deployed.getNetworksList())
+                .singleElement()
+                .satisfies(network ->
+                        assertThat(network.getDriverConfig().getName()).isEqualTo("bridge"));
     }
 
     @Test

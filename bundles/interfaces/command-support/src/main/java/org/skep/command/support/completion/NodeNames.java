@@ -25,8 +25,9 @@ public final class NodeNames extends NameCandidates {
         Map<String, List<Node>> byName = control.nodes().list().stream()
                 .collect(Collectors.groupingBy(node -> node.getDescription().getHostname()));
         // A host name that two nodes share is ambiguous, so their IDs are used.
-        return byName.entrySet().stream().flatMap(entry -> entry.getValue().stream()
-                .filter(filter)
-                .map(node -> entry.getValue().size() == 1 ? entry.getKey() : node.getId()));
+        return byName.entrySet().stream()
+                .flatMap(entry -> entry.getValue().stream()
+                        .filter(filter)
+                        .map(node -> entry.getValue().size() == 1 ? entry.getKey() : node.getId()));
     }
 }

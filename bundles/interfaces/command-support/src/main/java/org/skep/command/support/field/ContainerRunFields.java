@@ -77,8 +77,10 @@ final class ContainerRunFields {
                                     ContainerRunFields::addEnvFiles)
                             .only(ServiceOperation.CREATE)),
             ServiceSetting.of(SpecFields.LABELS, FlagType.LABELS)
-                    .lines("Labels", (layout, labels) -> Tree.sorted(labels)
-                            .forEach((key, value) -> layout.line(key + (value.isEmpty() ? "" : "=" + value))))
+                    .lines(
+                            "Labels",
+                            (layout, labels) -> Tree.sorted(labels)
+                                    .forEach((key, value) -> layout.line(key + (value.isEmpty() ? "" : "=" + value))))
                     .flags(
                             "--label -l",
                             "Service labels",
@@ -108,9 +110,11 @@ final class ContainerRunFields {
                             (layout, options) -> layout.group(
                                     "LogOpts", group -> Tree.sorted(options).forEach(group::field))))
                     .flag(ServiceFlag.repeatable(
-                            "--log-opt", "Logging driver options", FlagType.LABEL, (draft, options) -> draft.task()
-                                    .getLogDriverBuilder()
-                                    .putAllOptions(KeyValue.toMap(options)))));
+                            "--log-opt",
+                            "Logging driver options",
+                            FlagType.LABEL,
+                            (draft, options) ->
+                                    draft.task().getLogDriverBuilder().putAllOptions(KeyValue.toMap(options)))));
 
     /** Settings that affect how tasks are deployed, but not what they run. */
     static final List<ServiceSetting<?>> ROLLOUT = List.of(

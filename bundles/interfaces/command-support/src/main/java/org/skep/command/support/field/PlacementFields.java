@@ -68,8 +68,11 @@ final class PlacementFields {
                             .only(ServiceOperation.CREATE)),
             ServiceSetting.of(
                             Part.SERVICE.field(
-                                    "", Form.COUNT, PlacementFields::replicas, ReplicaCount::set, spec -> Mode.of(spec)
-                                            .isReplicated()),
+                                    "",
+                                    Form.COUNT,
+                                    PlacementFields::replicas,
+                                    ReplicaCount::set,
+                                    spec -> Mode.of(spec).isReplicated()),
                             REPLICAS)
                     .flag(
                             ServiceOperation.UPDATE,
@@ -110,10 +113,12 @@ final class PlacementFields {
                             CONSTRAINT,
                             PlacementFields::withoutConstraints),
             ServiceSetting.of(TaskFields.PREFERENCES, PREFERENCE.list())
-                    .label("Preferences", preferences -> preferences.stream()
-                            .map(PlacementPreferenceParser::print)
-                            .toList()
-                            .toString())
+                    .label(
+                            "Preferences",
+                            preferences -> preferences.stream()
+                                    .map(PlacementPreferenceParser::print)
+                                    .toList()
+                                    .toString())
                     .flags(
                             "--placement-pref",
                             "Placement preferences, such as spread=node.labels.zone",

@@ -125,12 +125,11 @@ public final class PluginFlags {
         // picocli uses the description as a format string.
         String help = option.help().replace("%", "%%");
         String placeholder = option.valueName().isEmpty() ? "VALUE" : option.valueName();
-        List<ServiceFlag> flags =
-                switch (option.type()) {
-                    case VALUE -> List.of(valueFlag(option, help, placeholder));
-                    case SWITCH -> List.of(switchFlag(option, help));
-                    case LIST -> listFlags(option, help, placeholder);
-                };
+        List<ServiceFlag> flags = switch (option.type()) {
+            case VALUE -> List.of(valueFlag(option, help, placeholder));
+            case SWITCH -> List.of(switchFlag(option, help));
+            case LIST -> listFlags(option, help, placeholder);
+        };
         return flags.stream()
                 .filter(flag -> flag.operations().contains(operation))
                 .toList();

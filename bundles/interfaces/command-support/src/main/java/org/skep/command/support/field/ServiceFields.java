@@ -72,8 +72,9 @@ public final class ServiceFields {
     }
 
     private static Stream<ServiceFlag> flags(ServiceOperation operation) {
-        return ALL.stream().flatMap(setting -> setting.flags().stream()).filter(flag -> flag.operations()
-                .contains(operation));
+        return ALL.stream()
+                .flatMap(setting -> setting.flags().stream())
+                .filter(flag -> flag.operations().contains(operation));
     }
 
     private static void checkFlags(ParsedFlags parsed, ServiceOperation operation) {

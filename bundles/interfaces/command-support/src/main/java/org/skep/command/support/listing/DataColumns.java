@@ -19,11 +19,14 @@ public final class DataColumns {
                 Column.of("UPDATE", "Update", DataRowText::update),
                 Column.of("DRAIN", "Drain", DataRowText::drain),
                 Column.of("NODE FAILURE", "NodeFailure", DataRowText::failure),
-                Column.hidden("TYPE", "Type", text -> text.row()
-                        .getType()
-                        .name()
-                        .toLowerCase(Locale.ROOT)
-                        .replace('_', '-')),
+                Column.hidden(
+                        "TYPE",
+                        "Type",
+                        text -> text.row()
+                                .getType()
+                                .name()
+                                .toLowerCase(Locale.ROOT)
+                                .replace('_', '-')),
                 Column.hidden("TARGET", "Target", DataRowText::target),
                 Column.hidden("REMEDY", "Remedy", DataRowText::remedy));
     }

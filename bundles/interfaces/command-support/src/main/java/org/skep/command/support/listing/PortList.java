@@ -25,12 +25,12 @@ public final class PortList {
                 .sorted(Comparator.comparing(PortConfig::getProtocol)
                         .thenComparing(PortConfig::getPublishMode)
                         .thenComparing(PortConfig::getHostIp)
-                        .thenComparing(PortConfig::getPublishedPort)
-                        .thenComparing(PortConfig::getTargetPort))
+                        .thenComparingInt(PortConfig::getPublishedPort)
+                        .thenComparingInt(PortConfig::getTargetPort))
                 .toList();
         List<PortRange> ranges = new ArrayList<>();
         for (PortConfig port : sorted) {
-            PortRange last = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
+            PortRange last = ranges.isEmpty() ? null : ranges.getLast();
             if (last != null && last.isContinuedBy(port)) {
                 ranges.set(ranges.size() - 1, new PortRange(last.first, last.length + 1));
             } else {

@@ -43,14 +43,23 @@ public final class ExternalResourceCheck {
 
         ExternalResourceCheck checker = new ExternalResourceCheck();
         checker.collectMissing(
-                "network", project.networks(), NetworkSpec::getAnnotations, usedNetworks, name -> control.networks()
-                        .get(name));
+                "network",
+                project.networks(),
+                NetworkSpec::getAnnotations,
+                usedNetworks,
+                name -> control.networks().get(name));
         checker.collectMissing(
-                "secret", project.secrets(), SecretSpec::getAnnotations, usedSecrets, name -> control.secrets()
-                        .get(name));
+                "secret",
+                project.secrets(),
+                SecretSpec::getAnnotations,
+                usedSecrets,
+                name -> control.secrets().get(name));
         checker.collectMissing(
-                "config", project.configs(), ConfigSpec::getAnnotations, usedConfigs, name -> control.configs()
-                        .get(name));
+                "config",
+                project.configs(),
+                ConfigSpec::getAnnotations,
+                usedConfigs,
+                name -> control.configs().get(name));
         return checker.missingErrors.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Outcome.Several(List.of(), checker.missingErrors));

@@ -51,8 +51,9 @@ final class MixedBuildCheck {
                 .flatMap(revision -> serviceChanges(revision).stream())
                 .forEach(change -> revisionImages.putIfAbsent(change.getName(), StackImages.image(change.getAfter())));
         for (StackRevision revision : newestFirst) {
-            if (images.entrySet().stream().allMatch(image -> digest(image.getValue())
-                    .equals(digest(revisionImages.getOrDefault(image.getKey(), image.getValue()))))) {
+            if (images.entrySet().stream()
+                    .allMatch(image -> digest(image.getValue())
+                            .equals(digest(revisionImages.getOrDefault(image.getKey(), image.getValue()))))) {
                 return true;
             }
             serviceChanges(revision)

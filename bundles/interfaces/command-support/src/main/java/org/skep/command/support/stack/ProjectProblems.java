@@ -16,8 +16,9 @@ public final class ProjectProblems {
 
     /** Prints the warnings. Returns a failure with the errors, or empty if there are none. */
     public static Optional<Outcome> report(List<Problem> problems, Session session) {
-        problems.stream().filter(problem -> !problem.fatal()).forEach(problem -> session.err()
-                .println("warning: " + problem));
+        problems.stream()
+                .filter(problem -> !problem.fatal())
+                .forEach(problem -> session.err().println("warning: " + problem));
         session.err().flush();
         List<SkepException> errors = problems.stream()
                 .filter(Problem::fatal)

@@ -62,9 +62,10 @@ public final class StackChanges {
                 List.of(
                         Column.of("NAME", "Name", StackChange::getName),
                         Column.of("KIND", "Kind", StackChange::getNoun),
-                        Column.of("ACTION", "Action", change -> change.getAction()
-                                .name()
-                                .toLowerCase(Locale.ROOT)),
+                        Column.of(
+                                "ACTION",
+                                "Action",
+                                change -> change.getAction().name().toLowerCase(Locale.ROOT)),
                         Column.of("RESTARTS", "Restarts", StackChange::getRestarts),
                         Column.of("CHANGES", "Changes", change -> String.join("; ", changedFields(change)))),
                 changes.stream().filter(StackChanges::isChange).toList(),
@@ -139,12 +140,11 @@ public final class StackChanges {
         List<String> lines = new ArrayList<>();
         for (StackChange change :
                 changes.stream().filter(StackChanges::isChange).toList()) {
-            String sign =
-                    switch (change.getAction()) {
-                        case CREATE -> "+ ";
-                        case REMOVE -> "- ";
-                        default -> "~ ";
-                    };
+            String sign = switch (change.getAction()) {
+                case CREATE -> "+ ";
+                case REMOVE -> "- ";
+                default -> "~ ";
+            };
             lines.add(sign + change.getNoun() + " " + change.getName()
                     + (change.getRestarts() ? " (its tasks are replaced)" : ""));
             changedFields(change).forEach(field -> lines.add("    " + field));

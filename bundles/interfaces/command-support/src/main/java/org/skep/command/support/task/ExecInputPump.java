@@ -77,8 +77,11 @@ final class ExecInputPump implements AutoCloseable {
     }
 
     private void transmit(ExecInput input) {
-        commandInput.send(input).whenComplete((result, failure) -> takePendingSize()
-                .ifPresent(size -> transmit(ExecInput.newBuilder().setSize(size).build())));
+        commandInput
+                .send(input)
+                .whenComplete((result, failure) -> takePendingSize()
+                        .ifPresent(size ->
+                                transmit(ExecInput.newBuilder().setSize(size).build())));
     }
 
     private synchronized Optional<WindowSize> takePendingSize() {

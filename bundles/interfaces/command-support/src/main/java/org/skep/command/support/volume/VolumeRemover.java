@@ -38,7 +38,10 @@ public record VolumeRemover(Control control, Session session) {
                     .println("Deleted the data of volume " + request.getReference() + " on "
                             + String.join(", ", result.getDeletedOnList()));
         }
-        result.getLeftList().stream().filter(shouldWarn).forEach(reason -> session.err()
-                .println("WARNING! Data of volume " + request.getReference() + " may be left on a node: " + reason));
+        result.getLeftList().stream()
+                .filter(shouldWarn)
+                .forEach(reason -> session.err()
+                        .println("WARNING! Data of volume " + request.getReference() + " may be left on a node: "
+                                + reason));
     }
 }

@@ -36,8 +36,9 @@ record ContainerCreateAdapter(NetworkIdMapper networkIds, ApiVersion clientVersi
             return json;
         }
         JsonValue request = JsonReader.read(json);
-        request.get("HostConfig").ifPresent(hostConfig -> asMap(hostConfig)
-                .computeIfPresent("NetworkMode", (name, mode) -> networkIds.toEngineId(String.valueOf(mode))));
+        request.get("HostConfig")
+                .ifPresent(hostConfig -> asMap(hostConfig)
+                        .computeIfPresent("NetworkMode", (name, mode) -> networkIds.toEngineId(String.valueOf(mode))));
         request.at("NetworkingConfig." + ENDPOINTS).ifPresent(endpoints -> {
             Map<String, Object> renamed = new LinkedHashMap<>();
             asMap(endpoints).forEach((network, endpoint) -> renamed.put(networkIds.toEngineId(network), endpoint));

@@ -37,12 +37,16 @@ final class TaskContainerJson {
                 .put("RestartCount", 0)
                 .put("Platform", "linux")
                 .put("HostConfig", Map.of("NetworkMode", "default"))
-                .put("Mounts", Tree.list(spec.getMountsList(), mount -> new Tree()
-                        .put("Type", Tree.word(mount.getType()))
-                        .put("Source", mount.getSource())
-                        .put("Destination", mount.getTarget())
-                        .put("RW", !mount.getReadonly())
-                        .build()))
+                .put(
+                        "Mounts",
+                        Tree.list(
+                                spec.getMountsList(),
+                                mount -> new Tree()
+                                        .put("Type", Tree.word(mount.getType()))
+                                        .put("Source", mount.getSource())
+                                        .put("Destination", mount.getTarget())
+                                        .put("RW", !mount.getReadonly())
+                                        .build()))
                 .put("Config", config(task, spec))
                 .put("NetworkSettings", Map.of("Networks", networks(task)))
                 .build();

@@ -54,7 +54,7 @@ record SocketOwner(Optional<UserPrincipal> user, Optional<GroupPrincipal> group,
     static SocketOwner parse(String text) throws IOException {
         UserPrincipalLookupService lookup = FileSystems.getDefault().getUserPrincipalLookupService();
         int colon = text.indexOf(':');
-        // The exception of Java 25 does not have the name.
+        // The exception does not have the name.
         String name = text.substring(0, Math.max(colon, 0));
         try {
             Optional<UserPrincipal> user =

@@ -120,7 +120,7 @@ class EngineProxyTest {
         engine.respondWith(client -> {
             String head = engine.heads().get(bodies.size());
             bodies.add(client.readString(Integer.parseInt(head.replaceFirst("(?s).*Content-Length: (\\d+).*", "$1"))));
-            boolean refused = bodies.get(bodies.size() - 1).contains("\"back\":{},\"front\"");
+            boolean refused = bodies.getLast().contains("\"back\":{},\"front\"");
             String answer = refused ? "{\"message\":\"one at a time\"}" : "{\"Id\":\"c1\"}";
             client.send("HTTP/1.1 " + (refused ? "400 Bad Request" : "201 Created") + "\r\nContent-Length: "
                     + answer.length() + "\r\n\r\n" + answer);
@@ -150,7 +150,7 @@ class EngineProxyTest {
                 "404 Not Found\r\n\r\n{\"message\":\"network back not found\"}",
                 "500 Internal Server Error\r\n\r\n{\"message\":\"busy\"}");
         engine.respondWith(client -> {
-            String head = engine.heads().get(engine.heads().size() - 1);
+            String head = engine.heads().getLast();
             client.readString(Integer.parseInt(head.replaceFirst("(?s).*Content-Length: (\\d+).*|.*", "0$1")));
             client.send("HTTP/1.1 " + answers.get(engine.heads().size() - 1));
         });
@@ -173,7 +173,7 @@ class EngineProxyTest {
     void connectsExtraNetworksForOldClient() throws IOException {
         engine.setVersions("Docker/29.1.0 (linux)", "1.24", "1.52");
         engine.respondWith(client -> {
-            String head = engine.heads().get(engine.heads().size() - 1);
+            String head = engine.heads().getLast();
             client.readString(Integer.parseInt(head.replaceFirst("(?s).*Content-Length: (\\d+).*", "$1")));
             client.send(
                     head.contains("/v1.41/")
@@ -215,7 +215,7 @@ class EngineProxyTest {
     private List<String> takeBodies() {
         List<String> bodies = new CopyOnWriteArrayList<>();
         engine.respondWith(client -> {
-            String head = engine.heads().get(engine.heads().size() - 1);
+            String head = engine.heads().getLast();
             bodies.add(client.readString(Integer.parseInt(head.replaceFirst("(?s).*Content-Length: (\\d+).*", "$1"))));
             client.send("HTTP/1.1 201 Created\r\n\r\n{\"Id\":\"c1\"}");
         });

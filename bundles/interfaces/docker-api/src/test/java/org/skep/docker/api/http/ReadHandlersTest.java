@@ -46,11 +46,13 @@ class ReadHandlersTest {
 
     @Test
     void rejectsLargeResponseUntilOtherClientHasFinished() {
-        get(new byte[LIMIT], () -> assertThatThrownBy(() -> get(new byte[LIMIT]))
-                .isInstanceOfSatisfying(
-                        SkepException.class,
-                        e -> assertThat(ErrorResponse.of(e).status()).isEqualTo(503))
-                .hasMessageContaining("other clients are using"));
+        get(
+                new byte[LIMIT],
+                () -> assertThatThrownBy(() -> get(new byte[LIMIT]))
+                        .isInstanceOfSatisfying(
+                                SkepException.class,
+                                e -> assertThat(ErrorResponse.of(e).status()).isEqualTo(503))
+                        .hasMessageContaining("other clients are using"));
         assertThat(sent).isEqualTo(1);
 
         get(new byte[LIMIT]);

@@ -43,8 +43,8 @@ class RegistryAuthHeaderTest {
         FakeLeader leader = new FakeLeader().onChange(ControlGrpc.getLoginMethod(), logins::add);
         Registries registries = new Registries(new StubControl(leader).leader(), () -> {});
         Images images = PartialStub.of(
-                Images.class,
-                Map.of("hasOtherLogin", args -> true, "verify", args -> switch (((RegistryCredentials) args[0])
+                Images.class, Map.of("hasOtherLogin", args -> true, "verify", args -> switch (((RegistryCredentials)
+                                args[0])
                         .password()) {
                     case "expired" -> throw SkepException.user(ErrorCodes.LOGIN_REFUSED, "refused", "");
                     case "unreachable" -> throw SkepException.external("LOGIN_FAILED", "timeout", "", null);

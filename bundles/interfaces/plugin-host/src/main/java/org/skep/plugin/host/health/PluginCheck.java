@@ -44,11 +44,15 @@ public final class PluginCheck implements SwarmCheck, ConditionSource {
                                 "The disabled built-in plugins run on this node.",
                                 "Upgrade the node.")
                         .on(node));
-        return Stream.concat(olderNodes, PluginFailure.all(store).stream().map(failure -> Finding.error(
-                                failure.problem(),
-                                "Plugin " + failure.plugin() + " does not run on this node.",
-                                "See \"plugin ps " + failure.plugin() + "\" and \"node logs " + failure.node() + "\".")
-                        .on(failure.node())))
+        return Stream.concat(
+                        olderNodes,
+                        PluginFailure.all(store).stream()
+                                .map(failure -> Finding.error(
+                                                failure.problem(),
+                                                "Plugin " + failure.plugin() + " does not run on this node.",
+                                                "See \"plugin ps " + failure.plugin() + "\" and \"node logs "
+                                                        + failure.node() + "\".")
+                                        .on(failure.node())))
                 .toList();
     }
 

@@ -227,10 +227,11 @@ public record HostAccessPolicy(View view, StackScope scope) {
                     .ifPresent(access -> caller.require(
                             Permission.HOST_ACCESS, () -> "service " + name + " gets " + access + ", which"));
         } else if (restrictsOperators()) {
-            findRestrictedChange(before, after).ifPresent(change -> findServiceAccess(spec)
-                    .ifPresent(access -> caller.require(
-                            Permission.HOST_ACCESS,
-                            () -> change + " service " + name + ", which has " + access + ",")));
+            findRestrictedChange(before, after)
+                    .ifPresent(change -> findServiceAccess(spec)
+                            .ifPresent(access -> caller.require(
+                                    Permission.HOST_ACCESS,
+                                    () -> change + " service " + name + ", which has " + access + ",")));
         }
     }
 
@@ -310,9 +311,10 @@ public record HostAccessPolicy(View view, StackScope scope) {
     /** A network with addresses of a host's own networks takes over the routes to those addresses. */
     boolean isIsolated(Network network) {
         return network.getIsolation() == Network.Isolation.ISOLATED
-                && network.getSpec().getIpam().getConfigsList().stream().noneMatch(config -> view.nodes().all().stream()
-                        .anyMatch(node -> HostRoutes.overlap(
-                                node.getDescription().getNetworking().getSubnetsList(), config.getSubnet())));
+                && network.getSpec().getIpam().getConfigsList().stream()
+                        .noneMatch(config -> view.nodes().all().stream()
+                                .anyMatch(node -> HostRoutes.overlap(
+                                        node.getDescription().getNetworking().getSubnetsList(), config.getSubnet())));
     }
 
     /** Checks that the caller may create a network that is not known to isolate its tasks. */

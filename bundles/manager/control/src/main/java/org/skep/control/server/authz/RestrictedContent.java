@@ -32,12 +32,14 @@ public final class RestrictedContent {
         StoredContent content = kind.read().apply(object);
         String name = content.name().isEmpty() ? content.version().getName() : content.name();
         Predicate<ServiceSpec> usesContent = spec -> new ContentReader<>(kind, view).isUsedBy(spec, name);
-        SpecsInUse.ofUnsuccessfulReleases(view).filter(usesContent).forEach(spec -> policy.findServiceAccess(spec)
-                .ifPresent(access -> caller.require(
-                        Permission.HOST_ACCESS,
-                        () -> "a rollback would give " + kind.noun() + " " + name + " to service "
-                                + spec.getAnnotations().getName() + ", which has " + access
-                                + ", so the change")));
+        SpecsInUse.ofUnsuccessfulReleases(view)
+                .filter(usesContent)
+                .forEach(spec -> policy.findServiceAccess(spec)
+                        .ifPresent(access -> caller.require(
+                                Permission.HOST_ACCESS,
+                                () -> "a rollback would give " + kind.noun() + " " + name + " to service "
+                                        + spec.getAnnotations().getName() + ", which has " + access
+                                        + ", so the change")));
         return policy.restrictsOperators()
                         || new Dependents(view)
                                 .inHistory(Dependents.Target.ofContent(name))

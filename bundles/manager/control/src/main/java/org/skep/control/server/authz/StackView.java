@@ -104,11 +104,13 @@ public final class StackView implements ForwardingView {
     /** Only the first version of a secret or config has labels. */
     private <T extends Message> Table<T> contents(ContentKind<T> kind) {
         Table<T> table = kind.table().apply(view);
-        return new FilteredTable<>(table, version -> table.get(
-                        StoredContent.firstVersionId(kind.read().apply(version).id()))
-                .map(kind.read())
-                .filter(first -> isVisible(first.annotations(), kind.kind()))
-                .isPresent());
+        return new FilteredTable<>(
+                table,
+                version -> table.get(StoredContent.firstVersionId(
+                                kind.read().apply(version).id()))
+                        .map(kind.read())
+                        .filter(first -> isVisible(first.annotations(), kind.kind()))
+                        .isPresent());
     }
 
     @Override

@@ -67,9 +67,11 @@ public final class ClusterOperations implements ControlMethods {
                         call.getSpec(),
                         cluster -> call.hasRotateRoot() ? withRootRotation(cluster, call.getRotateRoot()) : cluster));
         api.addUnary(ControlGrpc.getGetJoinTokenMethod(), call -> joinToken(call.getRole(), call.getRotate()));
-        api.addUnary(ControlGrpc.getGetUnlockKeyMethod(), call -> org.skep.protocol.control.UnlockKey.newBuilder()
-                .setKey(unlockKey(call.getRotate()))
-                .build());
+        api.addUnary(
+                ControlGrpc.getGetUnlockKeyMethod(),
+                call -> org.skep.protocol.control.UnlockKey.newBuilder()
+                        .setKey(unlockKey(call.getRotate()))
+                        .build());
         api.addUnary(
                 ControlGrpc.getGetRootCertificateMethod(),
                 call -> RootCertificate.newBuilder().setPem(rootCertificate()).build());

@@ -70,17 +70,21 @@ public final class PluginOperations implements ControlMethods {
 
     @Override
     public void register(MethodBindings api) {
-        api.addUnary(ControlGrpc.getListPluginsMethod(), call -> PluginList.newBuilder()
-                .addAllPlugins(list(store.view()))
-                .build());
+        api.addUnary(
+                ControlGrpc.getListPluginsMethod(),
+                call -> PluginList.newBuilder()
+                        .addAllPlugins(list(store.view()))
+                        .build());
         api.addUnary(
                 ControlGrpc.getGetPluginMethod(),
                 call -> PluginValidator.find(list(store.view()), call.getReference()));
         api.addUnary(ControlGrpc.getCreatePluginMethod(), this::create);
         api.addUnary(ControlGrpc.getUpdatePluginMethod(), this::update);
-        api.addUnary(ControlGrpc.getChangePluginsMethod(), call -> PluginList.newBuilder()
-                .addAllPlugins(apply(call.getPluginsList()))
-                .build());
+        api.addUnary(
+                ControlGrpc.getChangePluginsMethod(),
+                call -> PluginList.newBuilder()
+                        .addAllPlugins(apply(call.getPluginsList()))
+                        .build());
         api.addAction(ControlGrpc.getRemovePluginMethod(), call -> remove(call.getReference()));
     }
 

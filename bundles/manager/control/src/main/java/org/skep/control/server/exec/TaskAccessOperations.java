@@ -85,9 +85,11 @@ public final class TaskAccessOperations implements ControlMethods {
 
     @Override
     public void register(MethodBindings api) {
-        api.addUnary(ControlGrpc.getGetUsageMethod(), call -> UsageList.newBuilder()
-                .addAllTasks(usage(call.getTaskIdsList()))
-                .build());
+        api.addUnary(
+                ControlGrpc.getGetUsageMethod(),
+                call -> UsageList.newBuilder()
+                        .addAllTasks(usage(call.getTaskIdsList()))
+                        .build());
         api.addUnary(ControlGrpc.getGetProcessesMethod(), call -> processes(call.getTaskId(), call.getOptions()));
         api.addList(
                 ControlGrpc.getCheckNetworkMethod(),
@@ -110,8 +112,9 @@ public final class TaskAccessOperations implements ControlMethods {
         Task task = start.getAttach()
                 ? TaskOperations.find(view, start.getTaskId())
                 : findRunningTask(view, start.getTaskId());
-        CallAuthorization.current().ifPresent(call -> new HostAccessPolicy(store.localView(), call.scope(view))
-                .checkTask(call.check(view), task));
+        CallAuthorization.current()
+                .ifPresent(call ->
+                        new HostAccessPolicy(store.localView(), call.scope(view)).checkTask(call.check(view), task));
         ExecStart command = start.toBuilder().setTaskId(task.getId()).build();
         Inbox<FromNode> responses = new Inbox<>();
         MessageSink<ToNode> nodeRequests = store.broker()
@@ -194,9 +197,11 @@ public final class TaskAccessOperations implements ControlMethods {
         View view = store.view();
         Map<String, UsageQuestion.Builder> requests = new LinkedHashMap<>();
         for (String id : taskIds) {
-            view.tasks().get(id).filter(TaskAccessOperations::isRunning).ifPresent(task -> requests.computeIfAbsent(
-                            task.getNodeId(), node -> UsageQuestion.newBuilder())
-                    .addTaskIds(id));
+            view.tasks()
+                    .get(id)
+                    .filter(TaskAccessOperations::isRunning)
+                    .ifPresent(task -> requests.computeIfAbsent(task.getNodeId(), node -> UsageQuestion.newBuilder())
+                            .addTaskIds(id));
         }
         List<Node> nodes = requests.keySet().stream()
                 .flatMap(id -> view.nodes().get(id).stream())

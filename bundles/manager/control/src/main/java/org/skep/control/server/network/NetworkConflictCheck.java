@@ -78,10 +78,11 @@ final class NetworkConflictCheck {
     private static void checkEncryption(Network requested, View view) {
         if (requested.getSpansSwarm()
                 && requested.getSpec().getDriverConfig().containsOptions(NetworkOptions.ENCRYPTED)
-                && view.nodes().all().stream().allMatch(node -> node.getDescription()
-                        .getNetworking()
-                        .getPublicKey()
-                        .isEmpty())) {
+                && view.nodes().all().stream()
+                        .allMatch(node -> node.getDescription()
+                                .getNetworking()
+                                .getPublicKey()
+                                .isEmpty())) {
             throw SkepException.state(
                     "NO_ENCRYPTION",
                     "no node can encrypt network " + Names.of(requested) + ": none has WireGuard",

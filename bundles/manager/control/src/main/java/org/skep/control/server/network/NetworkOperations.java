@@ -42,9 +42,10 @@ public final class NetworkOperations implements ControlMethods {
 
     @Override
     public void register(MethodBindings api) {
-        api.addList(ControlGrpc.getListNetworksMethod(), call -> list(), part -> NetworkList.newBuilder()
-                .addAllNetworks(part)
-                .build());
+        api.addList(
+                ControlGrpc.getListNetworksMethod(),
+                call -> list(),
+                part -> NetworkList.newBuilder().addAllNetworks(part).build());
         api.addUnary(ControlGrpc.getGetNetworkMethod(), call -> get(call.getReference()));
         api.addCreate(ControlGrpc.getCreateNetworkMethod(), this::create);
         api.addAction(ControlGrpc.getRemoveNetworkMethod(), call -> remove(call.getReference()));

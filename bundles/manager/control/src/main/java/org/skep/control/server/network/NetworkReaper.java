@@ -53,10 +53,13 @@ public final class NetworkReaper implements Reconciler {
                 .filter(network -> isRemovable(network, view))
                 .map(Network::getId)
                 .toList();
-        Batches.update(store, unused, (tx, id) -> tx.networks()
-                .get(id)
-                .filter(network -> isRemovable(network, tx))
-                .ifPresent(network -> tx.delete(Kind.NETWORK, id)));
+        Batches.update(
+                store,
+                unused,
+                (tx, id) -> tx.networks()
+                        .get(id)
+                        .filter(network -> isRemovable(network, tx))
+                        .ifPresent(network -> tx.delete(Kind.NETWORK, id)));
     }
 
     private static boolean isRemovable(Network network, View view) {

@@ -98,8 +98,9 @@ public final class PathCheck implements SwarmCheck {
         List<Finding> findings = new ArrayList<>();
         while (!failed.isEmpty()) {
             Map<String, List<NetworkPath>> byNode = new TreeMap<>();
-            failed.forEach(path -> ends(path).forEach(id -> byNode.computeIfAbsent(id, key -> new ArrayList<>())
-                    .add(path)));
+            failed.forEach(path -> ends(path)
+                    .forEach(id ->
+                            byNode.computeIfAbsent(id, key -> new ArrayList<>()).add(path)));
             int most = byNode.values().stream().mapToInt(List::size).max().orElseThrow();
             // With only two hosts, either host can be the cause.
             byNode.values().removeIf(ofNode -> ofNode.size() < most);

@@ -49,9 +49,10 @@ record LastCopyCheck(View view, Optional<Consensus.Status> status, List<ManagerC
     }
 
     private boolean isReachableVoter(String nodeId) {
-        return status.stream().anyMatch(raft -> raft.members().stream()
-                .filter(member -> member.voter() && member.nodeId().equals(nodeId))
-                .anyMatch(member -> member.reachable() || nodeId.equals(raft.self())));
+        return status.stream()
+                .anyMatch(raft -> raft.members().stream()
+                        .filter(member -> member.voter() && member.nodeId().equals(nodeId))
+                        .anyMatch(member -> member.reachable() || nodeId.equals(raft.self())));
     }
 
     private List<String> findLastCopies(Node node, Set<String> remaining) {

@@ -56,8 +56,9 @@ public final class MixedRuntimeCheck implements SwarmCheck {
     }
 
     private static Stream<Node> nodes(View view, String runtime) {
-        return view.nodes().all().stream().filter(node -> node.getDescription().getEngine().getPluginsList().stream()
-                .anyMatch(plugin ->
-                        plugin.getType().equals("Runtime") && plugin.getName().equals(runtime)));
+        return view.nodes().all().stream()
+                .filter(node -> node.getDescription().getEngine().getPluginsList().stream()
+                        .anyMatch(plugin -> plugin.getType().equals("Runtime")
+                                && plugin.getName().equals(runtime)));
     }
 }

@@ -106,9 +106,10 @@ public final class NodeOperations implements ControlMethods {
                             .run())
                     .build();
         });
-        api.addList(ControlGrpc.getListNodesMethod(), call -> list(), part -> NodeList.newBuilder()
-                .addAllNodes(part)
-                .build());
+        api.addList(
+                ControlGrpc.getListNodesMethod(),
+                call -> list(),
+                part -> NodeList.newBuilder().addAllNodes(part).build());
         api.addUnary(ControlGrpc.getGetNodeMethod(), call -> get(call.getReference()));
         api.addUnary(
                 ControlGrpc.getUpdateNodeMethod(),
@@ -184,10 +185,11 @@ public final class NodeOperations implements ControlMethods {
         Node updated = store.update(tx -> {
             Node node = tx.nodes().get(id).orElseThrow(() -> ControlErrors.notFound("node", id));
             // A concurrent demotion may have counted on this node's copies.
-            boolean holdersStay = copyHolders.stream().allMatch(holder -> tx.nodes()
-                    .get(holder)
-                    .filter(RoleChangeValidator::staysManager)
-                    .isPresent());
+            boolean holdersStay = copyHolders.stream()
+                    .allMatch(holder -> tx.nodes()
+                            .get(holder)
+                            .filter(RoleChangeValidator::staysManager)
+                            .isPresent());
             if (node.getMeta().getVersion().getIndex() != version || !holdersStay) {
                 throw ControlErrors.outOfSequence("node", Names.of(node));
             }

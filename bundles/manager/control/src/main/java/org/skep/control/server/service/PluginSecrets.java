@@ -153,11 +153,12 @@ public record PluginSecrets(PluginServices<SecretReferences> plugins) {
     }
 
     private void call(Consumer<SecretReferences> check) {
-        plugins.all().forEach(plugin -> plugin.start(references -> {
-                    check.accept(references);
-                    return references;
-                })
-                .getOrCancel());
+        plugins.all()
+                .forEach(plugin -> plugin.start(references -> {
+                            check.accept(references);
+                            return references;
+                        })
+                        .getOrCancel());
     }
 
     private static Stream<Use> usesOf(SecretReferences references, View view, Collection<String> secrets, Specs specs) {
@@ -192,8 +193,9 @@ public record PluginSecrets(PluginServices<SecretReferences> plugins) {
 
     private static Optional<ByteString> stored(View view, String name) {
         ContentReader<?> secrets = new ContentReader<>(ContentKind.SECRET, view);
-        return secrets.firstVersions().named(name).map(first -> secrets.newest(first)
-                .data());
+        return secrets.firstVersions()
+                .named(name)
+                .map(first -> secrets.newest(first).data());
     }
 
     private static void check(Use use, ByteString content) {

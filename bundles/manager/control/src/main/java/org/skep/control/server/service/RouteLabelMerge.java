@@ -83,8 +83,9 @@ public final class RouteLabelMerge {
 
     /** Whether the service has a route with a password or subnets. */
     public static boolean hasProtectedRoute(Annotations service) {
-        return routes(service).stream().anyMatch(route -> ACCESS_KEYS.stream()
-                .anyMatch(key -> !options(route, key).isEmpty()));
+        return routes(service).stream()
+                .anyMatch(route -> ACCESS_KEYS.stream()
+                        .anyMatch(key -> !options(route, key).isEmpty()));
     }
 
     private static List<String> routes(Annotations annotations) {
@@ -94,7 +95,7 @@ public final class RouteLabelMerge {
     private static Optional<String> covering(String route, List<String> routes) {
         return routes.stream()
                 .filter(other -> prefix(route).startsWith(prefix(other)))
-                .max(Comparator.comparing(other -> prefix(other).length()));
+                .max(Comparator.comparingInt(other -> prefix(other).length()));
     }
 
     private static String mergeRoutes(Versions<List<String>> all, boolean targetIsOlder) {

@@ -128,12 +128,13 @@ final class ServiceExplainer {
     }
 
     private Stream<String> describeOldContent() {
-        return ContentKind.ALL.stream().flatMap(kind -> new ContentReader<>(kind, view)
-                .referencesInUse(service)
-                .filter(use -> !new ContentReader<>(kind, view).isUpToDate(use.id()))
-                .map(use -> "keeps an old version of " + kind.noun() + " " + use.name() + "; see \"" + kind.noun()
-                        + " history " + use.name() + "\"")
-                .distinct());
+        return ContentKind.ALL.stream()
+                .flatMap(kind -> new ContentReader<>(kind, view)
+                        .referencesInUse(service)
+                        .filter(use -> !new ContentReader<>(kind, view).isUpToDate(use.id()))
+                        .map(use -> "keeps an old version of " + kind.noun() + " " + use.name() + "; see \""
+                                + kind.noun() + " history " + use.name() + "\"")
+                        .distinct());
     }
 
     private Explanation ofService(String reason) {

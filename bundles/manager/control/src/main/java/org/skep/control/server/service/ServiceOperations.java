@@ -92,9 +92,10 @@ public final class ServiceOperations implements ControlMethods {
 
     @Override
     public void register(MethodBindings api) {
-        api.addList(ControlGrpc.getListServicesMethod(), call -> list(call.getStack()), part -> ServiceList.newBuilder()
-                .addAllServices(part)
-                .build());
+        api.addList(
+                ControlGrpc.getListServicesMethod(),
+                call -> list(call.getStack()),
+                part -> ServiceList.newBuilder().addAllServices(part).build());
         api.addUnary(ControlGrpc.getGetServiceMethod(), call -> get(call.getReference()));
         api.addCreate(
                 ControlGrpc.getCreateServiceMethod(),
@@ -278,7 +279,7 @@ public final class ServiceOperations implements ControlMethods {
                 revisions.isEmpty()
                         ? ""
                         : "specify a revision from "
-                                + revisions.get(revisions.size() - 1).getNumber() + " to "
+                                + revisions.getLast().getNumber() + " to "
                                 + revisions.get(0).getNumber());
     }
 

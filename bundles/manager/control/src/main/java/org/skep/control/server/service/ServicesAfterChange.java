@@ -73,13 +73,18 @@ final class ServicesAfterChange {
     }
 
     private Indexed<ServiceDefinition> by(Index<ServiceDefinition> index) {
-        Indexed<Service> stored = view.services().by(new TableIndex<>(index, "", service -> SpecsInUse.required(service)
-                .map(SpecDefinition::new)
-                .flatMap(index::keys)));
+        Indexed<Service> stored = view.services()
+                .by(new TableIndex<>(
+                        index,
+                        "",
+                        service -> SpecsInUse.required(service)
+                                .map(SpecDefinition::new)
+                                .flatMap(index::keys)));
         Indexed<ServiceDefinition> changed = writtenByIndex.computeIfAbsent(index, first -> index.on(written));
         Indexed<ServiceDefinition> ofReleases = index.on(ofReleases().toList());
         return new Indexed<>(
-                new KeyUnion(stored.keys(), List.of(changed.keys(), ofReleases.keys())), key -> Stream.concat(
+                new KeyUnion(stored.keys(), List.of(changed.keys(), ofReleases.keys())),
+                key -> Stream.concat(
                                 unchanged(stored.get(key))
                                         .filter(service -> index.keys(service).anyMatch(key::equals)),
                                 Stream.concat(ofReleases.get(key), changed.get(key)))

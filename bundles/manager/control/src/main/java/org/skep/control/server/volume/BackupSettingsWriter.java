@@ -40,16 +40,17 @@ public final class BackupSettingsWriter {
     public BackupSettingsWriter(View view) {
         this.view = view;
         this.scope = ManagerStore.callerScope(view);
-        this.caller = CallAuthorization.current().map(call -> BackupSettingUser.newBuilder()
-                .setName(call.caller().getUser())
-                .setId(view.cluster()
-                        .filter(cluster -> call.caller().getSwarmUser())
-                        .flatMap(cluster -> UserRules.find(
-                                cluster.getAccess(), call.caller().getUser()))
-                        .map(SwarmUser::getId)
-                        .orElse(""))
-                .setRole(UserRules.stored(call.check(view).role().get()))
-                .build());
+        this.caller = CallAuthorization.current()
+                .map(call -> BackupSettingUser.newBuilder()
+                        .setName(call.caller().getUser())
+                        .setId(view.cluster()
+                                .filter(cluster -> call.caller().getSwarmUser())
+                                .flatMap(cluster -> UserRules.find(
+                                        cluster.getAccess(), call.caller().getUser()))
+                                .map(SwarmUser::getId)
+                                .orElse(""))
+                        .setRole(UserRules.stored(call.check(view).role().get()))
+                        .build());
     }
 
     /** Returns the volume with the settings of a command. An admin's retention also applies to existing snapshots. */

@@ -60,9 +60,10 @@ public final class DataTableOperations implements ControlMethods {
 
     @Override
     public void register(MethodBindings api) {
-        api.addList(ControlGrpc.getListDataRowsMethod(), this::list, part -> DataRowList.newBuilder()
-                .addAllRows(part)
-                .build());
+        api.addList(
+                ControlGrpc.getListDataRowsMethod(),
+                this::list,
+                part -> DataRowList.newBuilder().addAllRows(part).build());
     }
 
     List<DataRow> list(ListDataRowsRequest request) {

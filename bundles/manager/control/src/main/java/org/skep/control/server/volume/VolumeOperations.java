@@ -73,12 +73,14 @@ public final class VolumeOperations implements ControlMethods {
 
     @Override
     public void register(MethodBindings api) {
-        api.addList(ControlGrpc.getListVolumesMethod(), call -> list(), part -> VolumeList.newBuilder()
-                .addAllVolumes(part)
-                .build());
-        api.addList(ControlGrpc.getFindVolumeCopiesMethod(), this::findCopies, part -> VolumeList.newBuilder()
-                .addAllVolumes(part)
-                .build());
+        api.addList(
+                ControlGrpc.getListVolumesMethod(),
+                call -> list(),
+                part -> VolumeList.newBuilder().addAllVolumes(part).build());
+        api.addList(
+                ControlGrpc.getFindVolumeCopiesMethod(),
+                this::findCopies,
+                part -> VolumeList.newBuilder().addAllVolumes(part).build());
         api.addUnary(ControlGrpc.getGetVolumeMethod(), call -> get(call.getReference()));
         api.addCreate(ControlGrpc.getCreateVolumeMethod(), this::create);
         api.addUnary(ControlGrpc.getRemoveVolumeMethod(), this::remove);

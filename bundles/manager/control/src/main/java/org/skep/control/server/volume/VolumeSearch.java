@@ -123,14 +123,17 @@ public final class VolumeSearch implements Reconciler {
                         "cannot search node {} for the data of new volumes: {}",
                         Names.of(node),
                         reports.get(node.getId()).getProblem()));
-        Batches.update(store, volumes, (tx, asked) -> tx.volumes()
-                .get(asked.getId())
-                .filter(volume -> needsSearch(volume)
-                        || (volume.getRestored() || volume.getUnsearchedNodeIdsCount() > 0)
-                                && volume.getLocationsList().equals(asked.getLocationsList())
-                                && VolumeLease.isIdle(volume))
-                .ifPresent(volume -> tx.update(new FoundCopies(tx, Names.of(volume), reports)
-                        .addTo(withUnsearchedNodes(volume, reports, tx)))));
+        Batches.update(
+                store,
+                volumes,
+                (tx, asked) -> tx.volumes()
+                        .get(asked.getId())
+                        .filter(volume -> needsSearch(volume)
+                                || (volume.getRestored() || volume.getUnsearchedNodeIdsCount() > 0)
+                                        && volume.getLocationsList().equals(asked.getLocationsList())
+                                        && VolumeLease.isIdle(volume))
+                        .ifPresent(volume -> tx.update(new FoundCopies(tx, Names.of(volume), reports)
+                                .addTo(withUnsearchedNodes(volume, reports, tx)))));
     }
 
     /** The search after a restore is repeated until all hosts have responded, and needs no list. */

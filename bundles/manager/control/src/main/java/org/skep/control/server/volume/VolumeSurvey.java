@@ -51,10 +51,13 @@ public final class VolumeSurvey {
         List<Volume> unused = store.view().volumes().by(VolumeIndexes.HOST_PATHS).stream()
                 .filter(record -> isUnusedRecord(record, store.view()))
                 .toList();
-        Batches.update(store, unused, (tx, record) -> tx.volumes()
-                .get(record.getId())
-                .filter(stored -> isUnusedRecord(stored, tx))
-                .ifPresent(stored -> tx.delete(Kind.VOLUME, stored.getId())));
+        Batches.update(
+                store,
+                unused,
+                (tx, record) -> tx.volumes()
+                        .get(record.getId())
+                        .filter(stored -> isUnusedRecord(stored, tx))
+                        .ifPresent(stored -> tx.delete(Kind.VOLUME, stored.getId())));
     }
 
     private static boolean isUnusedRecord(Volume record, View view) {

@@ -131,8 +131,9 @@ record VolumeUpdater(ManagerStore store, List<SwarmBackupSchedules> schedules) {
             if (service.isPresent()) {
                 // The lease would also stop the other services.
                 new RecordChange(store.view(), service).requireNoTasksElsewhere(volume, node);
-            } else if (new VolumeUse(store.view()).liveTasks(volume).stream().anyMatch(task -> !task.getNodeId()
-                    .equals(node.getId()))) {
+            } else if (new VolumeUse(store.view())
+                    .liveTasks(volume).stream()
+                            .anyMatch(task -> !task.getNodeId().equals(node.getId()))) {
                 VolumeRestart.prepare(store.awaitStore(), volume, node, nodes);
                 lease.stopTasks();
             }

@@ -126,37 +126,55 @@ class ClusterOperationsTest {
 
     static Stream<Arguments> refused() {
         return Stream.of(
-                arguments("renamed to other", change(spec -> spec.getAnnotationsBuilder()
-                        .setName("other"))),
-                arguments("certificate expiry 3599s (from 1h", change(spec -> spec.getCaConfigBuilder()
-                        .setNodeCertExpiry(seconds(3599)))),
-                arguments("certificate expiry 0s", change(spec -> spec.getCaConfigBuilder()
-                        .clearNodeCertExpiry())),
-                arguments("certificate expiry 9223372036854775807s", change(spec -> spec.getCaConfigBuilder()
-                        .setNodeCertExpiry(seconds(Long.MAX_VALUE)))),
-                arguments("heartbeat -5s (from 1s", change(spec -> spec.getDispatcherBuilder()
-                        .setHeartbeatPeriod(seconds(-5)))),
-                arguments("heartbeat -9223372036854775808s", change(spec -> spec.getDispatcherBuilder()
-                        .setHeartbeatPeriod(seconds(Long.MIN_VALUE)))),
-                arguments("heartbeat 0.500s", change(spec -> spec.getDispatcherBuilder()
-                        .setHeartbeatPeriod(Duration.newBuilder().setNanos(500_000_000)))),
-                arguments("heartbeat 3601s", change(spec -> spec.getDispatcherBuilder()
-                        .setHeartbeatPeriod(seconds(3601)))),
-                arguments("snapshot interval 0", change(spec -> spec.getRaftBuilder()
-                        .setSnapshotInterval(0))),
-                arguments("snapshot interval 18446744073709551615", change(spec -> spec.getRaftBuilder()
-                        .setSnapshotInterval(-1))),
-                arguments("swarm ca --rotate", change(spec -> spec.getCaConfigBuilder()
-                        .setForceRotate(3))),
-                arguments("swarm ca --rotate", change(spec -> spec.getCaConfigBuilder()
-                        .setSigningCaKey(ByteString.copyFromUtf8("mine")))),
-                arguments("an external CA", change(spec -> spec.getCaConfigBuilder()
-                        .addExternalCas(ExternalCA.newBuilder().setUrl("https://ca")))),
-                arguments("acceptance policy", change(spec -> spec.getAcceptancePolicyBuilder()
-                        .addPoliciesBuilder()
-                        .setAutoaccept(true))),
-                arguments("label without a name", change(spec -> spec.getAnnotationsBuilder()
-                        .putLabels("", "x"))));
+                arguments(
+                        "renamed to other",
+                        change(spec -> spec.getAnnotationsBuilder().setName("other"))),
+                arguments(
+                        "certificate expiry 3599s (from 1h",
+                        change(spec -> spec.getCaConfigBuilder().setNodeCertExpiry(seconds(3599)))),
+                arguments(
+                        "certificate expiry 0s",
+                        change(spec -> spec.getCaConfigBuilder().clearNodeCertExpiry())),
+                arguments(
+                        "certificate expiry 9223372036854775807s",
+                        change(spec -> spec.getCaConfigBuilder().setNodeCertExpiry(seconds(Long.MAX_VALUE)))),
+                arguments(
+                        "heartbeat -5s (from 1s",
+                        change(spec -> spec.getDispatcherBuilder().setHeartbeatPeriod(seconds(-5)))),
+                arguments(
+                        "heartbeat -9223372036854775808s",
+                        change(spec -> spec.getDispatcherBuilder().setHeartbeatPeriod(seconds(Long.MIN_VALUE)))),
+                arguments(
+                        "heartbeat 0.500s",
+                        change(spec -> spec.getDispatcherBuilder()
+                                .setHeartbeatPeriod(Duration.newBuilder().setNanos(500_000_000)))),
+                arguments(
+                        "heartbeat 3601s",
+                        change(spec -> spec.getDispatcherBuilder().setHeartbeatPeriod(seconds(3601)))),
+                arguments(
+                        "snapshot interval 0",
+                        change(spec -> spec.getRaftBuilder().setSnapshotInterval(0))),
+                arguments(
+                        "snapshot interval 18446744073709551615",
+                        change(spec -> spec.getRaftBuilder().setSnapshotInterval(-1))),
+                arguments(
+                        "swarm ca --rotate",
+                        change(spec -> spec.getCaConfigBuilder().setForceRotate(3))),
+                arguments(
+                        "swarm ca --rotate",
+                        change(spec -> spec.getCaConfigBuilder().setSigningCaKey(ByteString.copyFromUtf8("mine")))),
+                arguments(
+                        "an external CA",
+                        change(spec -> spec.getCaConfigBuilder()
+                                .addExternalCas(ExternalCA.newBuilder().setUrl("https://ca")))),
+                arguments(
+                        "acceptance policy",
+                        change(spec -> spec.getAcceptancePolicyBuilder()
+                                .addPoliciesBuilder()
+                                .setAutoaccept(true))),
+                arguments(
+                        "label without a name",
+                        change(spec -> spec.getAnnotationsBuilder().putLabels("", "x"))));
     }
 
     private static Consumer<ClusterSpec.Builder> change(Consumer<ClusterSpec.Builder> change) {

@@ -52,8 +52,9 @@ class OverlayValidationTest {
     }
 
     private static NetworkSpec subnet(String name, String subnet) {
-        return overlay(name, spec -> spec.getIpamBuilder()
-                .addConfigs(IPAMConfig.newBuilder().setSubnet(subnet)));
+        return overlay(
+                name,
+                spec -> spec.getIpamBuilder().addConfigs(IPAMConfig.newBuilder().setSubnet(subnet)));
     }
 
     private static ServiceSpec publishing(String name, int... ports) {
@@ -164,9 +165,11 @@ class OverlayValidationTest {
         assertRefused(
                 "NOT_SUPPORTED",
                 "second subnet",
-                () -> networks.create(overlay("front", spec -> spec.getIpamBuilder()
-                        .addConfigs(IPAMConfig.newBuilder().setSubnet("10.1.0.0/24"))
-                        .addConfigs(IPAMConfig.newBuilder().setSubnet("10.2.0.0/24")))));
+                () -> networks.create(overlay(
+                        "front",
+                        spec -> spec.getIpamBuilder()
+                                .addConfigs(IPAMConfig.newBuilder().setSubnet("10.1.0.0/24"))
+                                .addConfigs(IPAMConfig.newBuilder().setSubnet("10.2.0.0/24")))));
         assertRefused(
                 "INVALID_OPTION",
                 "bad",

@@ -244,8 +244,9 @@ class RoleChangeValidatorTest {
                         .build());
         assertThat(nodes.get(GAMMA).getManagerStatus().getReachability()).isEqualTo(Reachability.UNKNOWN);
         assertThat(nodes.get("former").hasManagerStatus()).isFalse();
-        assertThat(nodes.list()).filteredOn(node -> node.getId().equals(ALPHA)).allMatch(node -> node.getManagerStatus()
-                .getLeader());
+        assertThat(nodes.list())
+                .filteredOn(node -> node.getId().equals(ALPHA))
+                .allMatch(node -> node.getManagerStatus().getLeader());
         assertThat(manager.store.view().nodes().get(ALPHA).orElseThrow().hasManagerStatus())
                 .isFalse();
     }

@@ -166,18 +166,24 @@ class CapacityCheckTest {
 
         two.getTaskBuilder().getContainerBuilder().setImage("nginx:1.28");
         assertRefused(EXCEEDED, DOES_NOT_FIT, () -> update(two.build()));
-        assertRefused(EXCEEDED, DOES_NOT_FIT, () -> ContentOperations.configs(manager.access)
-                .create(ConfigSpec.newBuilder()
-                        .setAnnotations(Annotations.newBuilder().setName("c"))
-                        .setData(ByteString.copyFromUtf8("c"))
-                        .build()));
-        assertRefused(EXCEEDED, DOES_NOT_FIT, () -> new PluginOperations(manager.access)
-                .create(SwarmPlugin.newBuilder()
-                        .setName("p")
-                        .setBundle("org.example")
-                        .setVersion("1.0.0")
-                        .setFile(FileReference.newBuilder().setDigest("d"))
-                        .build()));
+        assertRefused(
+                EXCEEDED,
+                DOES_NOT_FIT,
+                () -> ContentOperations.configs(manager.access)
+                        .create(ConfigSpec.newBuilder()
+                                .setAnnotations(Annotations.newBuilder().setName("c"))
+                                .setData(ByteString.copyFromUtf8("c"))
+                                .build()));
+        assertRefused(
+                EXCEEDED,
+                DOES_NOT_FIT,
+                () -> new PluginOperations(manager.access)
+                        .create(SwarmPlugin.newBuilder()
+                                .setName("p")
+                                .setBundle("org.example")
+                                .setVersion("1.0.0")
+                                .setFile(FileReference.newBuilder().setDigest("d"))
+                                .build()));
 
         update(replicated("one", 2999));
         limitHistory(4);

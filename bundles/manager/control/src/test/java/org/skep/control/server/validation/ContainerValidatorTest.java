@@ -20,50 +20,103 @@ class ContainerValidatorTest {
 
     static Stream<Arguments> refused() {
         return Stream.of(
-                bad("no image", "INVALID_IMAGE", "must be provided", s -> container(s)
-                        .clearImage()),
-                bad("upper case image", "INVALID_IMAGE", "lower case", s -> container(s)
-                        .setImage("Nginx")),
-                bad("image with blank", "INVALID_IMAGE", "a b", s -> container(s)
-                        .setImage("a b")),
+                bad(
+                        "no image",
+                        "INVALID_IMAGE",
+                        "must be provided",
+                        s -> container(s).clearImage()),
+                bad(
+                        "upper case image",
+                        "INVALID_IMAGE",
+                        "lower case",
+                        s -> container(s).setImage("Nginx")),
+                bad(
+                        "image with blank",
+                        "INVALID_IMAGE",
+                        "a b",
+                        s -> container(s).setImage("a b")),
                 bad("binary image", "INVALID_IMAGE", "??", s -> container(s).setImage("\0\1")),
                 bad("long image", "INVALID_IMAGE", "...", s -> container(s).setImage("a".repeat(1 << 16))),
                 bad("env without name", "INVALID_ENV", "=x", s -> container(s).addEnv("=x")),
                 bad("empty env", "INVALID_ENV", "NAME=VALUE", s -> container(s).addEnv("")),
                 bad("NUL in env", "INVALID_ARGUMENT", "NUL", s -> container(s).addEnv("A=\0")),
-                bad("NUL in argument", "INVALID_ARGUMENT", "NUL", s -> container(s)
-                        .addArgs("\0")),
-                bad("relative workdir", "INVALID_ARGUMENT", "absolute", s -> container(s)
-                        .setDir("srv")),
-                bad("stop signal", "INVALID_ARGUMENT", "signal", s -> container(s)
-                        .setStopSignal("99")),
-                bad("unknown stop signal", "INVALID_ARGUMENT", "SIGNOPE", s -> container(s)
-                        .setStopSignal("SIGNOPE")),
+                bad(
+                        "NUL in argument",
+                        "INVALID_ARGUMENT",
+                        "NUL",
+                        s -> container(s).addArgs("\0")),
+                bad(
+                        "relative workdir",
+                        "INVALID_ARGUMENT",
+                        "absolute",
+                        s -> container(s).setDir("srv")),
+                bad(
+                        "stop signal",
+                        "INVALID_ARGUMENT",
+                        "signal",
+                        s -> container(s).setStopSignal("99")),
+                bad(
+                        "unknown stop signal",
+                        "INVALID_ARGUMENT",
+                        "SIGNOPE",
+                        s -> container(s).setStopSignal("SIGNOPE")),
                 bad("user", "INVALID_ARGUMENT", "a:b:c", s -> container(s).setUser("a:b:c")),
-                bad("user without group", "INVALID_ARGUMENT", "a:", s -> container(s)
-                        .setUser("a:")),
+                bad(
+                        "user without group",
+                        "INVALID_ARGUMENT",
+                        "a:",
+                        s -> container(s).setUser("a:")),
                 bad("host name", "INVALID_ARGUMENT", "a..b", s -> container(s).setHostname("a..b")),
-                bad("host name that ends in a dash", "INVALID_ARGUMENT", "a-", s -> container(s)
-                        .setHostname("a-")),
-                bad("grace", "INVALID_ARGUMENT", "negative", s -> container(s)
-                        .setStopGracePeriod(Duration.newBuilder().setSeconds(-1))),
-                bad("config for the runtime", "NOT_SUPPORTED", "a config with a runtime target", s -> container(s)
-                        .addConfigs(ConfigReference.newBuilder().setRuntime(RuntimeTarget.getDefaultInstance()))),
-                bad("template", "TEMPLATE_INVALID", "--env \"{{.Task.Slot\"", s -> container(s)
-                        .addEnv("A={{.Task.Slot")),
-                bad("field of a template", "TEMPLATE_INVALID", "Slit", s -> container(s)
-                        .setHostname("{{.Task.Slit}}")),
-                bad("template of a mount", "INVALID_NAME", "a/1", s -> container(s)
-                        .addMounts(InvalidSpecCases.volume("a/{{.Task.Slot}}", "/b"))),
-                bad("health interval", "INVALID_HEALTHCHECK", "interval", s -> container(s)
-                        .getHealthcheckBuilder()
-                        .setInterval(Duration.newBuilder().setNanos(999_999))),
-                bad("health retries", "INVALID_HEALTHCHECK", "retries", s -> container(s)
-                        .getHealthcheckBuilder()
-                        .setRetries(-1)),
-                bad("health test", "INVALID_HEALTHCHECK", "CURL", s -> container(s)
-                        .getHealthcheckBuilder()
-                        .addTest("CURL")));
+                bad(
+                        "host name that ends in a dash",
+                        "INVALID_ARGUMENT",
+                        "a-",
+                        s -> container(s).setHostname("a-")),
+                bad(
+                        "grace",
+                        "INVALID_ARGUMENT",
+                        "negative",
+                        s -> container(s)
+                                .setStopGracePeriod(Duration.newBuilder().setSeconds(-1))),
+                bad(
+                        "config for the runtime",
+                        "NOT_SUPPORTED",
+                        "a config with a runtime target",
+                        s -> container(s)
+                                .addConfigs(
+                                        ConfigReference.newBuilder().setRuntime(RuntimeTarget.getDefaultInstance()))),
+                bad(
+                        "template",
+                        "TEMPLATE_INVALID",
+                        "--env \"{{.Task.Slot\"",
+                        s -> container(s).addEnv("A={{.Task.Slot")),
+                bad(
+                        "field of a template",
+                        "TEMPLATE_INVALID",
+                        "Slit",
+                        s -> container(s).setHostname("{{.Task.Slit}}")),
+                bad(
+                        "template of a mount",
+                        "INVALID_NAME",
+                        "a/1",
+                        s -> container(s).addMounts(InvalidSpecCases.volume("a/{{.Task.Slot}}", "/b"))),
+                bad(
+                        "health interval",
+                        "INVALID_HEALTHCHECK",
+                        "interval",
+                        s -> container(s)
+                                .getHealthcheckBuilder()
+                                .setInterval(Duration.newBuilder().setNanos(999_999))),
+                bad(
+                        "health retries",
+                        "INVALID_HEALTHCHECK",
+                        "retries",
+                        s -> container(s).getHealthcheckBuilder().setRetries(-1)),
+                bad(
+                        "health test",
+                        "INVALID_HEALTHCHECK",
+                        "CURL",
+                        s -> container(s).getHealthcheckBuilder().addTest("CURL")));
     }
 
     @ParameterizedTest

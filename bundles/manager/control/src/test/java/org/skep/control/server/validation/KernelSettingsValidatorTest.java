@@ -18,52 +18,96 @@ class KernelSettingsValidatorTest {
 
     static Stream<Arguments> refused() {
         return Stream.of(
-                bad("capability", "INVALID_ARGUMENT", "\"a b\" is not a capability", s -> container(s)
-                        .addCapabilityAdd("a b")),
-                bad("group", "INVALID_ARGUMENT", "\"a b\" is not a valid group", s -> container(s)
-                        .addGroups("a b")),
-                bad("sysctl", "INVALID_ARGUMENT", "\"x=1\" is not a sysctl", s -> container(s)
-                        .putSysctls("x", "1")),
-                bad("sysctl without a name", "INVALID_ARGUMENT", "is not a sysctl", s -> container(s)
-                        .putSysctls("", "1")),
-                bad("ulimit", "INVALID_ARGUMENT", "there is no such limit (one of core", s -> container(s)
-                        .addUlimits(ulimit("files", 1, 2))),
-                bad("negative ulimit", "INVALID_ARGUMENT", "nofile=-2:5 is negative", s -> container(s)
-                        .addUlimits(ulimit("nofile", -2, 5))),
+                bad(
+                        "capability",
+                        "INVALID_ARGUMENT",
+                        "\"a b\" is not a capability",
+                        s -> container(s).addCapabilityAdd("a b")),
+                bad(
+                        "group",
+                        "INVALID_ARGUMENT",
+                        "\"a b\" is not a valid group",
+                        s -> container(s).addGroups("a b")),
+                bad(
+                        "sysctl",
+                        "INVALID_ARGUMENT",
+                        "\"x=1\" is not a sysctl",
+                        s -> container(s).putSysctls("x", "1")),
+                bad(
+                        "sysctl without a name",
+                        "INVALID_ARGUMENT",
+                        "is not a sysctl",
+                        s -> container(s).putSysctls("", "1")),
+                bad(
+                        "ulimit",
+                        "INVALID_ARGUMENT",
+                        "there is no such limit (one of core",
+                        s -> container(s).addUlimits(ulimit("files", 1, 2))),
+                bad(
+                        "negative ulimit",
+                        "INVALID_ARGUMENT",
+                        "nofile=-2:5 is negative",
+                        s -> container(s).addUlimits(ulimit("nofile", -2, 5))),
                 bad(
                         "soft above hard",
                         "INVALID_ARGUMENT",
                         "nofile=6:5: the soft limit is above the hard one",
                         s -> container(s).addUlimits(ulimit("nofile", 6, 5))),
-                bad("no soft limit", "INVALID_ARGUMENT", "nofile=-1:5", s -> container(s)
-                        .addUlimits(ulimit("nofile", -1, 5))),
-                bad("ulimit twice", "INVALID_ARGUMENT", "nofile is given twice", s -> container(s)
-                        .addUlimits(ulimit("nofile", 1, 2))
-                        .addUlimits(ulimit("nofile", 1, 3))),
-                bad("OOM score", "INVALID_ARGUMENT", "1001 is out of range (from -1000 to 1000", s -> container(s)
-                        .setOomScoreAdj(1001)),
-                bad("low OOM score", "INVALID_ARGUMENT", "-1001", s -> container(s)
-                        .setOomScoreAdj(-1001)),
-                bad("isolation", "INVALID_ARGUMENT", "unknown isolation 7", s -> container(s)
-                        .setIsolationValue(7)),
-                bad("host without a name", "INVALID_ARGUMENT", "\"10.0.0.5\" is not a host entry", s -> container(s)
-                        .addHosts("10.0.0.5")),
+                bad(
+                        "no soft limit",
+                        "INVALID_ARGUMENT",
+                        "nofile=-1:5",
+                        s -> container(s).addUlimits(ulimit("nofile", -1, 5))),
+                bad(
+                        "ulimit twice",
+                        "INVALID_ARGUMENT",
+                        "nofile is given twice",
+                        s -> container(s).addUlimits(ulimit("nofile", 1, 2)).addUlimits(ulimit("nofile", 1, 3))),
+                bad(
+                        "OOM score",
+                        "INVALID_ARGUMENT",
+                        "1001 is out of range (from -1000 to 1000",
+                        s -> container(s).setOomScoreAdj(1001)),
+                bad(
+                        "low OOM score",
+                        "INVALID_ARGUMENT",
+                        "-1001",
+                        s -> container(s).setOomScoreAdj(-1001)),
+                bad(
+                        "isolation",
+                        "INVALID_ARGUMENT",
+                        "unknown isolation 7",
+                        s -> container(s).setIsolationValue(7)),
+                bad(
+                        "host without a name",
+                        "INVALID_ARGUMENT",
+                        "\"10.0.0.5\" is not a host entry",
+                        s -> container(s).addHosts("10.0.0.5")),
                 bad(
                         "host without an address",
                         "INVALID_ARGUMENT",
                         "\"db 10.0.0.5\" is not a host entry",
                         s -> container(s).addHosts("db 10.0.0.5")),
-                bad("empty host", "INVALID_ARGUMENT", "is not a host entry", s -> container(s)
-                        .addHosts("")),
-                bad("DNS server", "INVALID_ARGUMENT", "\"ns1\" is not an IP address", s -> container(s)
-                        .getDnsConfigBuilder()
-                        .addNameservers("ns1")),
-                bad("DNS search", "INVALID_ARGUMENT", "\"a b\" is not a valid search domain", s -> container(s)
-                        .getDnsConfigBuilder()
-                        .addSearch("a b")),
-                bad("DNS option", "INVALID_ARGUMENT", "\"\" is not a DNS option", s -> container(s)
-                        .getDnsConfigBuilder()
-                        .addOptions("")));
+                bad(
+                        "empty host",
+                        "INVALID_ARGUMENT",
+                        "is not a host entry",
+                        s -> container(s).addHosts("")),
+                bad(
+                        "DNS server",
+                        "INVALID_ARGUMENT",
+                        "\"ns1\" is not an IP address",
+                        s -> container(s).getDnsConfigBuilder().addNameservers("ns1")),
+                bad(
+                        "DNS search",
+                        "INVALID_ARGUMENT",
+                        "\"a b\" is not a valid search domain",
+                        s -> container(s).getDnsConfigBuilder().addSearch("a b")),
+                bad(
+                        "DNS option",
+                        "INVALID_ARGUMENT",
+                        "\"\" is not a DNS option",
+                        s -> container(s).getDnsConfigBuilder().addOptions("")));
     }
 
     @ParameterizedTest

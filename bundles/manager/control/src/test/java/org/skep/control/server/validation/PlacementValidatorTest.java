@@ -21,19 +21,36 @@ class PlacementValidatorTest {
 
     static Stream<Arguments> refused() {
         return Stream.of(
-                bad("no operator", "INVALID_CONSTRAINT", "expected KEY==VALUE", s -> placement(s)
-                        .addConstraints("node.role~worker")),
-                bad("blank constraint", "INVALID_CONSTRAINT", "expected KEY==VALUE", s -> placement(s)
-                        .addConstraints(" ")),
-                bad("constraint without a value", "INVALID_CONSTRAINT", "the value is missing", s -> placement(s)
-                        .addConstraints("node.role== ")),
-                bad("key with a digit", "INVALID_CONSTRAINT", "1node", s -> placement(s)
-                        .addConstraints("1node==a")),
-                bad("bad value", "INVALID_CONSTRAINT", "is not allowed in a value", s -> placement(s)
-                        .addConstraints("node.id==a&b")),
-                bad("unknown key", "INVALID_CONSTRAINT", "\"node.rule\" is not a valid constraint key", s -> placement(
-                                s)
-                        .addConstraints("node.rule==a")),
+                bad(
+                        "no operator",
+                        "INVALID_CONSTRAINT",
+                        "expected KEY==VALUE",
+                        s -> placement(s).addConstraints("node.role~worker")),
+                bad(
+                        "blank constraint",
+                        "INVALID_CONSTRAINT",
+                        "expected KEY==VALUE",
+                        s -> placement(s).addConstraints(" ")),
+                bad(
+                        "constraint without a value",
+                        "INVALID_CONSTRAINT",
+                        "the value is missing",
+                        s -> placement(s).addConstraints("node.role== ")),
+                bad(
+                        "key with a digit",
+                        "INVALID_CONSTRAINT",
+                        "1node",
+                        s -> placement(s).addConstraints("1node==a")),
+                bad(
+                        "bad value",
+                        "INVALID_CONSTRAINT",
+                        "is not allowed in a value",
+                        s -> placement(s).addConstraints("node.id==a&b")),
+                bad(
+                        "unknown key",
+                        "INVALID_CONSTRAINT",
+                        "\"node.rule\" is not a valid constraint key",
+                        s -> placement(s).addConstraints("node.rule==a")),
                 bad(
                         "unknown role",
                         "INVALID_CONSTRAINT",
@@ -44,32 +61,53 @@ class PlacementValidatorTest {
                         "INVALID_CONSTRAINT",
                         "\"300.1.1.1\" is not a valid value for node.ip",
                         s -> placement(s).addConstraints("node.ip==300.1.1.1")),
-                bad("label without a name", "INVALID_CONSTRAINT", "node.labels.NAME", s -> placement(s)
-                        .addConstraints("node.labels.==a")),
-                bad("long constraint", "INVALID_CONSTRAINT", "too long", s -> placement(s)
-                        .addConstraints("node.role==" + "a".repeat(1 << 16))),
-                bad("empty preference", "INVALID_PLACEMENT", "unknown placement preference", s -> placement(s)
-                        .addPreferences(PlacementPreference.getDefaultInstance())),
+                bad(
+                        "label without a name",
+                        "INVALID_CONSTRAINT",
+                        "node.labels.NAME",
+                        s -> placement(s).addConstraints("node.labels.==a")),
+                bad(
+                        "long constraint",
+                        "INVALID_CONSTRAINT",
+                        "too long",
+                        s -> placement(s).addConstraints("node.role==" + "a".repeat(1 << 16))),
+                bad(
+                        "empty preference",
+                        "INVALID_PLACEMENT",
+                        "unknown placement preference",
+                        s -> placement(s).addPreferences(PlacementPreference.getDefaultInstance())),
                 bad(
                         "preference",
                         "INVALID_PLACEMENT",
                         "\"node.id\" (node.labels.NAME or engine.labels.NAME",
                         s -> placement(s).addPreferences(over("node.id"))),
-                bad("preference without a name", "INVALID_PLACEMENT", "node.labels.", s -> placement(s)
-                        .addPreferences(over("node.labels."))),
+                bad(
+                        "preference without a name",
+                        "INVALID_PLACEMENT",
+                        "node.labels.",
+                        s -> placement(s).addPreferences(over("node.labels."))),
                 bad("many preferences", "INVALID_PLACEMENT", "17 placement preferences are too many", s -> {
                     for (int i = 0; i < 17; i++) {
                         placement(s).addPreferences(over("node.labels.a" + i));
                     }
                 }),
-                bad("negative maximum", "INVALID_PLACEMENT", "-3", s -> placement(s)
-                        .setMaxReplicas(-3)),
-                bad("maximum of a global service", "INVALID_PLACEMENT", "at most 2 replicas per node", s -> placement(
-                                s.setGlobal(GlobalService.getDefaultInstance()))
-                        .setMaxReplicas(2)),
-                bad("maximum of a global job", "INVALID_PLACEMENT", "at most 2 replicas per node", s -> placement(
-                                s.setGlobalJob(GlobalJob.getDefaultInstance()))
-                        .setMaxReplicas(2)));
+                bad(
+                        "negative maximum",
+                        "INVALID_PLACEMENT",
+                        "-3",
+                        s -> placement(s).setMaxReplicas(-3)),
+                bad(
+                        "maximum of a global service",
+                        "INVALID_PLACEMENT",
+                        "at most 2 replicas per node",
+                        s -> placement(s.setGlobal(GlobalService.getDefaultInstance()))
+                                .setMaxReplicas(2)),
+                bad(
+                        "maximum of a global job",
+                        "INVALID_PLACEMENT",
+                        "at most 2 replicas per node",
+                        s -> placement(s.setGlobalJob(GlobalJob.getDefaultInstance()))
+                                .setMaxReplicas(2)));
     }
 
     @ParameterizedTest

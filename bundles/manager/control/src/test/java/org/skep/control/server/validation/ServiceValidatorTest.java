@@ -46,50 +46,101 @@ class ServiceValidatorTest {
 
     static Stream<Arguments> refused() {
         return Stream.of(
-                bad("no runtime", "INVALID_ARGUMENT", "no container", s -> s.getTaskBuilder()
-                        .clearRuntime()),
-                bad("attachment", "NOT_SUPPORTED", "network attachment runtime", s -> s.getTaskBuilder()
-                        .setAttachment(NetworkAttachmentSpec.getDefaultInstance())),
-                bad("generic runtime", "NOT_SUPPORTED", "wasm", s -> s.getTaskBuilder()
-                        .setGeneric(GenericRuntimeSpec.newBuilder().setKind("wasm"))),
-                bad("name with slash", "INVALID_NAME", "n/me", s -> s.getAnnotationsBuilder()
-                        .setName("n/me")),
-                bad("name too long", "INVALID_NAME", "63", s -> s.getAnnotationsBuilder()
-                        .setName("n".repeat(64))),
-                bad("label without key", "INVALID_LABEL", "label", s -> s.getAnnotationsBuilder()
-                        .putLabels("", "x")),
-                bad("restart delay", "INVALID_RESTART_POLICY", "delay", s -> s.getTaskBuilder()
-                        .getRestartBuilder()
-                        .setDelay(NEGATIVE)),
-                bad("restart window", "INVALID_RESTART_POLICY", "window", s -> s.getTaskBuilder()
-                        .getRestartBuilder()
-                        .setWindow(NEGATIVE)),
-                bad("restart attempts", "INVALID_RESTART_POLICY", "attempts", s -> s.getTaskBuilder()
-                        .getRestartBuilder()
-                        .setMaxAttempts(-1)),
-                bad("restart condition", "INVALID_RESTART_POLICY", "condition", s -> s.getTaskBuilder()
-                        .getRestartBuilder()
-                        .setConditionValue(9)),
+                bad(
+                        "no runtime",
+                        "INVALID_ARGUMENT",
+                        "no container",
+                        s -> s.getTaskBuilder().clearRuntime()),
+                bad(
+                        "attachment",
+                        "NOT_SUPPORTED",
+                        "network attachment runtime",
+                        s -> s.getTaskBuilder().setAttachment(NetworkAttachmentSpec.getDefaultInstance())),
+                bad(
+                        "generic runtime",
+                        "NOT_SUPPORTED",
+                        "wasm",
+                        s -> s.getTaskBuilder()
+                                .setGeneric(GenericRuntimeSpec.newBuilder().setKind("wasm"))),
+                bad(
+                        "name with slash",
+                        "INVALID_NAME",
+                        "n/me",
+                        s -> s.getAnnotationsBuilder().setName("n/me")),
+                bad(
+                        "name too long",
+                        "INVALID_NAME",
+                        "63",
+                        s -> s.getAnnotationsBuilder().setName("n".repeat(64))),
+                bad(
+                        "label without key",
+                        "INVALID_LABEL",
+                        "label",
+                        s -> s.getAnnotationsBuilder().putLabels("", "x")),
+                bad(
+                        "restart delay",
+                        "INVALID_RESTART_POLICY",
+                        "delay",
+                        s -> s.getTaskBuilder().getRestartBuilder().setDelay(NEGATIVE)),
+                bad(
+                        "restart window",
+                        "INVALID_RESTART_POLICY",
+                        "window",
+                        s -> s.getTaskBuilder().getRestartBuilder().setWindow(NEGATIVE)),
+                bad(
+                        "restart attempts",
+                        "INVALID_RESTART_POLICY",
+                        "attempts",
+                        s -> s.getTaskBuilder().getRestartBuilder().setMaxAttempts(-1)),
+                bad(
+                        "restart condition",
+                        "INVALID_RESTART_POLICY",
+                        "condition",
+                        s -> s.getTaskBuilder().getRestartBuilder().setConditionValue(9)),
                 bad("empty step", "INVALID_PRE_START", "step 1 has nothing to run", ServiceValidatorTest::step),
                 bad("step directory", "INVALID_ARGUMENT", "step 1: working", ServiceValidatorTest::relativeStep),
                 bad("job with step", "INVALID_PRE_START", "jobs may not", ServiceValidatorTest::jobWithStep),
                 bad("too large", "TOO_LARGE", "262144", s -> container(s).addArgs("a".repeat(1 << 20))),
-                bad("update delay", "INVALID_UPDATE_CONFIG", "delay", s -> s.getUpdateBuilder()
-                        .setDelay(NEGATIVE)),
-                bad("update monitor", "INVALID_UPDATE_CONFIG", "monitor", s -> s.getUpdateBuilder()
-                        .setMonitor(NEGATIVE)),
-                bad("update ratio", "INVALID_UPDATE_CONFIG", "ratio", s -> s.getUpdateBuilder()
-                        .setMaxFailureRatio(1.01f)),
-                bad("ratio that is none", "INVALID_UPDATE_CONFIG", "ratio", s -> s.getUpdateBuilder()
-                        .setMaxFailureRatio(Float.NaN)),
-                bad("rollback ratio", "INVALID_UPDATE_CONFIG", "rollback", s -> s.getRollbackBuilder()
-                        .setMaxFailureRatio(-0.1f)),
-                bad("rollback of rollback", "INVALID_UPDATE_CONFIG", "rolled back", s -> s.getRollbackBuilder()
-                        .setFailureAction(UpdateConfig.FailureAction.ROLLBACK)),
-                bad("negative replicas", "INVALID_REPLICAS", "negative", s -> s.getReplicatedBuilder()
-                        .setReplicas(-1)),
-                bad("huge replicas", "INVALID_REPLICAS", "too many", s -> s.getReplicatedBuilder()
-                        .setReplicas(1L << 40)),
+                bad(
+                        "update delay",
+                        "INVALID_UPDATE_CONFIG",
+                        "delay",
+                        s -> s.getUpdateBuilder().setDelay(NEGATIVE)),
+                bad(
+                        "update monitor",
+                        "INVALID_UPDATE_CONFIG",
+                        "monitor",
+                        s -> s.getUpdateBuilder().setMonitor(NEGATIVE)),
+                bad(
+                        "update ratio",
+                        "INVALID_UPDATE_CONFIG",
+                        "ratio",
+                        s -> s.getUpdateBuilder().setMaxFailureRatio(1.01f)),
+                bad(
+                        "ratio that is none",
+                        "INVALID_UPDATE_CONFIG",
+                        "ratio",
+                        s -> s.getUpdateBuilder().setMaxFailureRatio(Float.NaN)),
+                bad(
+                        "rollback ratio",
+                        "INVALID_UPDATE_CONFIG",
+                        "rollback",
+                        s -> s.getRollbackBuilder().setMaxFailureRatio(-0.1f)),
+                bad(
+                        "rollback of rollback",
+                        "INVALID_UPDATE_CONFIG",
+                        "rolled back",
+                        s -> s.getRollbackBuilder().setFailureAction(UpdateConfig.FailureAction.ROLLBACK)),
+                bad(
+                        "negative replicas",
+                        "INVALID_REPLICAS",
+                        "negative",
+                        s -> s.getReplicatedBuilder().setReplicas(-1)),
+                bad(
+                        "huge replicas",
+                        "INVALID_REPLICAS",
+                        "too many",
+                        s -> s.getReplicatedBuilder().setReplicas(1L << 40)),
                 bad("no mode", "INVALID_MODE", "mode", ServiceSpec.Builder::clearMode),
                 bad("target port 0", "INVALID_PORT", "0", s -> port(s, 80, 0)),
                 bad("huge target port", "INVALID_PORT", "65536", s -> port(s, 80, 65536)),
@@ -98,9 +149,13 @@ class ServiceValidatorTest {
                     port(s, 8080, 80);
                     port(s, 8080, 81);
                 }),
-                bad("no address", "INVALID_PORT", "not an IP address", s -> s.getEndpointBuilder()
-                        .addPorts(ManagerFixture.port(80, PortConfig.PublishMode.HOST).toBuilder()
-                                .setHostIp("localhost"))),
+                bad(
+                        "no address",
+                        "INVALID_PORT",
+                        "not an IP address",
+                        s -> s.getEndpointBuilder()
+                                .addPorts(ManagerFixture.port(80, PortConfig.PublishMode.HOST).toBuilder()
+                                        .setHostIp("localhost"))),
                 bad(
                         "one address of every host",
                         "INVALID_PORT",
@@ -108,9 +163,13 @@ class ServiceValidatorTest {
                         s -> s.getEndpointBuilder()
                                 .addPorts(ManagerFixture.port(80, PortConfig.PublishMode.INGRESS).toBuilder()
                                         .setHostIp("127.0.0.1"))),
-                bad("ingress with dnsrr", "INVALID_PORT", "dnsrr", s -> s.getEndpointBuilder()
-                        .setMode(EndpointSpec.ResolutionMode.DNSRR)
-                        .addPorts(ManagerFixture.port(80, PortConfig.PublishMode.INGRESS))),
+                bad(
+                        "ingress with dnsrr",
+                        "INVALID_PORT",
+                        "dnsrr",
+                        s -> s.getEndpointBuilder()
+                                .setMode(EndpointSpec.ResolutionMode.DNSRR)
+                                .addPorts(ManagerFixture.port(80, PortConfig.PublishMode.INGRESS))),
                 bad(
                         "job with update config",
                         "INVALID_UPDATE_CONFIG",
@@ -147,16 +206,33 @@ class ServiceValidatorTest {
                         "INVALID_UPDATE_CONFIG",
                         "update max wait -1s must not be negative",
                         s -> s.getUpdateBuilder().setMaxWait(NEGATIVE)),
-                bad("update parallelism", "INVALID_UPDATE_CONFIG", "parallelism -1", s -> s.getUpdateBuilder()
-                        .setParallelism(-1)),
-                bad("update action", "INVALID_UPDATE_CONFIG", "pause, continue or rollback", s -> s.getUpdateBuilder()
-                        .setFailureActionValue(9)),
-                bad("update order", "INVALID_UPDATE_CONFIG", "stop-first or start-first", s -> s.getUpdateBuilder()
-                        .setOrderValue(9)),
-                bad("log driver", "INVALID_LOG_DRIVER", "\"\" is not a log driver", s -> s.getTaskBuilder()
-                        .setLogDriver(Driver.getDefaultInstance())),
-                bad("log option", "INVALID_LOG_DRIVER", "has no name", s -> s.getTaskBuilder()
-                        .setLogDriver(Driver.newBuilder().setName("json-file").putOptions("", "x"))));
+                bad(
+                        "update parallelism",
+                        "INVALID_UPDATE_CONFIG",
+                        "parallelism -1",
+                        s -> s.getUpdateBuilder().setParallelism(-1)),
+                bad(
+                        "update action",
+                        "INVALID_UPDATE_CONFIG",
+                        "pause, continue or rollback",
+                        s -> s.getUpdateBuilder().setFailureActionValue(9)),
+                bad(
+                        "update order",
+                        "INVALID_UPDATE_CONFIG",
+                        "stop-first or start-first",
+                        s -> s.getUpdateBuilder().setOrderValue(9)),
+                bad(
+                        "log driver",
+                        "INVALID_LOG_DRIVER",
+                        "\"\" is not a log driver",
+                        s -> s.getTaskBuilder().setLogDriver(Driver.getDefaultInstance())),
+                bad(
+                        "log option",
+                        "INVALID_LOG_DRIVER",
+                        "has no name",
+                        s -> s.getTaskBuilder()
+                                .setLogDriver(
+                                        Driver.newBuilder().setName("json-file").putOptions("", "x"))));
     }
 
     @Test

@@ -108,8 +108,7 @@ public final class EngineGateway {
 
     /** Whether the negotiated API version is at least the given one. */
     public boolean supportsApi(String apiVersion) throws InterruptedException {
-        return call(ignored -> client.versionNegotiator().get())
-                .isGreaterOrEqual(RemoteApiVersion.parseConfig(apiVersion));
+        return call(_ -> client.versionNegotiator().get()).isGreaterOrEqual(RemoteApiVersion.parseConfig(apiVersion));
     }
 
     /** @throws SkepException if the engine is too old for any of the requirements */

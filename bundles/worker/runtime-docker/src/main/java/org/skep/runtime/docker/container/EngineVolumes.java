@@ -133,12 +133,14 @@ public record EngineVolumes(EngineGateway engine, Function<Callable<List<String>
         if (existing.isPresent()) {
             return existing.get();
         }
-        call("create volume " + volume.name(), client -> client.createVolumeCmd()
-                .withName(volume.name())
-                .withDriver(volume.driver())
-                .withDriverOpts(volume.options())
-                .withLabels(labels(volume))
-                .exec());
+        call(
+                "create volume " + volume.name(),
+                client -> client.createVolumeCmd()
+                        .withName(volume.name())
+                        .withDriver(volume.driver())
+                        .withDriverOpts(volume.options())
+                        .withLabels(labels(volume))
+                        .exec());
         return find(volume.name())
                 .orElseThrow(() -> SkepException.external(
                         "VOLUME_FAILED",
@@ -177,10 +179,12 @@ public record EngineVolumes(EngineGateway engine, Function<Callable<List<String>
     }
 
     private List<Container> containers(String volume, boolean includeStopped) throws InterruptedException {
-        return call("list the containers of volume " + volume, client -> client.listContainersCmd()
-                .withShowAll(includeStopped)
-                .withFilter("volume", List.of(volume))
-                .exec());
+        return call(
+                "list the containers of volume " + volume,
+                client -> client.listContainersCmd()
+                        .withShowAll(includeStopped)
+                        .withFilter("volume", List.of(volume))
+                        .exec());
     }
 
     @Override

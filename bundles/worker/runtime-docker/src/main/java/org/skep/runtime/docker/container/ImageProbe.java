@@ -78,12 +78,15 @@ public final class ImageProbe {
             throws InterruptedException {
         Path parent = Path.of(ContainerVolumes.normalize(source.target()));
         try (KeyedLock.Handle lock = imageLocks.lock(imageId)) {
-            return withContainer(task, imageId, List.of(source), container -> Stream.iterate(
-                            target, path -> !path.equals(parent), Path::getParent)
-                    // The response to HEAD would lack the text of an error.
-                    .map(path -> engine.raw().stat("GET", container, path.toString()))
-                    .allMatch(stat -> !stat.isMissingNode()
-                            && stat.path("linkTarget").asText().isEmpty()));
+            return withContainer(
+                    task,
+                    imageId,
+                    List.of(source),
+                    container -> Stream.iterate(target, path -> !path.equals(parent), Path::getParent)
+                            // The response to HEAD would lack the text of an error.
+                            .map(path -> engine.raw().stat("GET", container, path.toString()))
+                            .allMatch(stat -> !stat.isMissingNode()
+                                    && stat.path("linkTarget").asText().isEmpty()));
         } catch (DockerException e) {
             if (EngineErrors.toLine(e).contains(SYMBOLIC_LINK_ERROR)) {
                 return false;

@@ -60,8 +60,9 @@ record BuildCache(EngineGateway engine, Optional<PulledImages> pulled, long maxB
             }
             if (pulled.isPresent()) {
                 for (String name : builtImages) {
-                    inspect(name).ifPresent(image -> pulled.get()
-                            .add(image.path("Id").asText(), BUILT));
+                    inspect(name)
+                            .ifPresent(
+                                    image -> pulled.get().add(image.path("Id").asText(), BUILT));
                 }
                 trimImages(pulled.get());
             }

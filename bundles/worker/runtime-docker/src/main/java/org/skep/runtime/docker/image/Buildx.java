@@ -208,7 +208,7 @@ record Buildx(Path program, EngineAddress engine, JsonNode proxies) {
                 .flatMap(secret -> secret.lines()
                         .map(String::strip)
                         .filter(line -> line.length() >= MIN_MASKED_LINE_LENGTH || line.equals(secret)))
-                .sorted(Comparator.comparing(String::length).reversed())
+                .sorted(Comparator.comparingInt(String::length).reversed())
                 .toList();
         String error = "";
         try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {

@@ -83,7 +83,7 @@ final class Dockerfile {
             if (instruction.keyword().equals("FROM")) {
                 addStage(instruction);
             } else if (!stages.isEmpty()) {
-                stages.get(stages.size() - 1).instructions().add(instruction);
+                stages.getLast().instructions().add(instruction);
             } else if (instruction.keyword().equals("ARG")) {
                 instruction.words().forEach(word -> declare(word.split("=", 2), args));
             }
@@ -101,9 +101,10 @@ final class Dockerfile {
      */
     static Optional<Set<String>> allImages(String text, Map<String, String> args) {
         // Only newer builders accept a space before the word of a here-document, so both readings count.
-        return imagesOfAllStages(text, args).flatMap(images -> imagesOfAllStages(
-                        text.replaceAll("(<<-?)[ \t]+", "$1"), args)
-                .map(others -> Stream.concat(images.stream(), others.stream()).collect(Collectors.toSet())));
+        return imagesOfAllStages(text, args)
+                .flatMap(images -> imagesOfAllStages(text.replaceAll("(<<-?)[ \t]+", "$1"), args)
+                        .map(others ->
+                                Stream.concat(images.stream(), others.stream()).collect(Collectors.toSet())));
     }
 
     private static Optional<Set<String>> imagesOfAllStages(String text, Map<String, String> args) {

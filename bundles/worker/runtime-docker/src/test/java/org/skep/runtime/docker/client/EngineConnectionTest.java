@@ -80,8 +80,9 @@ class EngineConnectionTest {
     void throwsOnErrorStatus() {
         respondWith("HTTP/1.1 409 Conflict\r\n\r\n{\"message\":\"it is not running\"}");
         assertThatThrownBy(() -> open(""))
-                .isInstanceOfSatisfying(ConflictException.class, e -> assertThat(EngineErrors.toLine(e))
-                        .isEqualTo("it is not running"));
+                .isInstanceOfSatisfying(
+                        ConflictException.class,
+                        e -> assertThat(EngineErrors.toLine(e)).isEqualTo("it is not running"));
     }
 
     @Test

@@ -46,8 +46,9 @@ class LogLineAssemblerTest {
     @Test
     void limitsLineLength() {
         feed(ONE + "x".repeat(16 * 1024) + (TWO + "x".repeat(16 * 1024)).repeat(8), 1024);
-        assertThat(lines).hasSizeGreaterThan(1).allSatisfy(line -> assertThat(line)
-                .hasSizeLessThan(70_000));
+        assertThat(lines)
+                .hasSizeGreaterThan(1)
+                .allSatisfy(line -> assertThat(line).hasSizeLessThan(70_000));
     }
 
     @Test

@@ -291,7 +291,7 @@ class EngineImagesTest {
         CountDownLatch waiting = new CountDownLatch(1);
         FutureTask<NodeImages.TagLock> second =
                 new FutureTask<>(() -> images.lockTags(Set.of("b", "c"), waiting::countDown));
-        try (NodeImages.TagLock ignored = images.lockTags(Set.of("a", "b"), () -> {})) {
+        try (NodeImages.TagLock _ = images.lockTags(Set.of("a", "b"), () -> {})) {
             new Thread(second).start();
             eventually("the second build waits", () -> waiting.getCount() == 0);
             images.lockTags(Set.of("c"), () -> {}).close();

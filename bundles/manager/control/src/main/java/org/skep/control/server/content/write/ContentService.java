@@ -39,8 +39,9 @@ public final class ContentService implements ControlMethods {
         api.addAction(methods.remove(), call -> operations.remove(call.getReference()));
         api.addUnary(methods.update(), operations::update);
         api.addAction(methods.relabel(), operations::relabel);
-        api.addList(methods.history(), call -> operations.history(call.getReference()), part -> ContentList.newBuilder()
-                .addAllContents(part)
-                .build());
+        api.addList(
+                methods.history(),
+                call -> operations.history(call.getReference()),
+                part -> ContentList.newBuilder().addAllContents(part).build());
     }
 }
