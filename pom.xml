@@ -159,8 +159,9 @@
     <sshd.version>2.21.0</sshd.version>
     <picocli.version>4.7.7</picocli.version>
     <docker-java.version>3.7.1</docker-java.version>
-    <httpclient.version>5.7</httpclient.version>
-    <httpcore.version>5.5.1</httpcore.version>
+    <!-- docker-java calls a constructor that HttpClient 5.7 has removed. HttpClient 5.6 requires HttpCore 5.4. -->
+    <httpclient.version>5.6.6</httpclient.version>
+    <httpcore.version>5.4.4</httpcore.version>
     <commons-codec.version>1.23.0</commons-codec.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <immutables.version>2.12.3</immutables.version>

@@ -15,11 +15,13 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.testing.FreePort;
@@ -206,6 +208,20 @@ class SandboxIT {
                 .contains("node1 cannot start", "no Java found");
 
         sandbox.assertLeftNothing();
+    }
+
+    @Test
+    void refusesAnOlderJava(@TempDir Path jdk) throws IOException {
+        Files.copy(
+                Path.of("/bin/false"),
+                Files.createDirectory(jdk.resolve("bin")).resolve("java"),
+                StandardCopyOption.COPY_ATTRIBUTES);
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"21.0.9\"\n");
+
+        assertThat(sandbox.run("JAVA_HOME=" + jdk + " skep-sandbox start")
+                        .expect(1)
+                        .err())
+                .contains("Java 25 or later is required, but " + jdk + "/bin/java is older");
     }
 
     @ParameterizedTest

@@ -21,32 +21,20 @@ public final class IoReasons {
 
     /** Returns a short cause for the end of a message such as {@code cannot write FILE: permission denied}. */
     public static String of(Exception e) {
-        if (e instanceof AccessDeniedException) {
-            return "permission denied";
-        }
-        if (e instanceof NoSuchFileException) {
-            return "no such file or directory";
-        }
-        if (e instanceof NotDirectoryException) {
-            return "not a directory";
-        }
-        if (e instanceof DirectoryNotEmptyException) {
-            return "the directory is not empty";
-        }
-        if (e instanceof FileAlreadyExistsException exists) {
-            // Files.createDirectories throws this exception if the path exists but is not a directory.
-            boolean directory = exists.getFile() != null && Files.isDirectory(Path.of(exists.getFile()));
-            return directory ? "it exists already" : "not a directory";
-        }
-        if (e instanceof CharacterCodingException) {
-            return "not UTF-8 text";
-        }
-        if (e instanceof ClosedByInterruptException) {
-            return "interrupted";
-        }
-        if (e instanceof FileSystemException known && known.getReason() != null) {
-            return known.getReason();
-        }
-        return e.getMessage() == null ? "input or output failed" : e.getMessage();
+        return switch (e) {
+            case AccessDeniedException _ -> "permission denied";
+            case NoSuchFileException _ -> "no such file or directory";
+            case NotDirectoryException _ -> "not a directory";
+            case DirectoryNotEmptyException _ -> "the directory is not empty";
+            case FileAlreadyExistsException exists -> {
+                // Files.createDirectories throws this exception if the path exists but is not a directory.
+                boolean directory = exists.getFile() != null && Files.isDirectory(Path.of(exists.getFile()));
+                yield directory ? "it exists already" : "not a directory";
+            }
+            case CharacterCodingException _ -> "not UTF-8 text";
+            case ClosedByInterruptException _ -> "interrupted";
+            case FileSystemException known when known.getReason() != null -> known.getReason();
+            default -> e.getMessage() == null ? "input or output failed" : e.getMessage();
+        };
     }
 }

@@ -72,48 +72,40 @@ final class RaftMessageCodec {
     }
 
     private static RaftMessageHeader toHeader(RaftMessage message) {
-        if (message instanceof RaftMessage.PreVote request) {
-            return new RaftMessageHeader(Kind.PRE_VOTE, request.term()).entry(request.lastIndex(), request.lastTerm());
-        }
-        if (message instanceof RaftMessage.PreVoteResponse response) {
-            return new RaftMessageHeader(Kind.PRE_VOTE_RESPONSE, response.term())
-                    .number(response.requestTerm())
-                    .flag(response.granted());
-        }
-        if (message instanceof RaftMessage.RequestVote request) {
-            return new RaftMessageHeader(Kind.REQUEST_VOTE, request.term())
-                    .entry(request.lastIndex(), request.lastTerm())
-                    .flag(request.transfer());
-        }
-        if (message instanceof RaftMessage.RequestVoteResponse response) {
-            return new RaftMessageHeader(Kind.REQUEST_VOTE_RESPONSE, response.term())
-                    .number(response.requestTerm())
-                    .flag(response.granted());
-        }
-        if (message instanceof RaftMessage.TimeoutNow) {
-            return new RaftMessageHeader(Kind.TIMEOUT_NOW, message.term());
-        }
-        if (message instanceof RaftMessage.ReadIndex request) {
-            return new RaftMessageHeader(Kind.READ_INDEX, request.term()).number(request.sequence());
-        }
-        if (message instanceof RaftMessage.ReadIndexResponse response) {
-            return new RaftMessageHeader(Kind.READ_INDEX_RESPONSE, response.term())
-                    .number(response.sequence())
-                    .flag(response.follows());
-        }
-        if (message instanceof RaftMessage.InstallSnapshot chunk) {
-            return new RaftMessageHeader(Kind.INSTALL_SNAPSHOT, chunk.term())
-                    .entry(chunk.index(), chunk.indexTerm())
-                    .number(chunk.offset())
-                    .flag(chunk.done());
-        }
-        if (message instanceof RaftMessage.InstallSnapshotResponse response) {
-            return new RaftMessageHeader(Kind.INSTALL_SNAPSHOT_RESPONSE, response.term())
-                    .entry(response.index(), response.indexTerm())
-                    .number(response.offset())
-                    .flag(response.done());
-        }
-        throw new IllegalArgumentException("cannot encode message: " + message);
+        return switch (message) {
+            case RaftMessage.PreVote request ->
+                new RaftMessageHeader(Kind.PRE_VOTE, request.term()).entry(request.lastIndex(), request.lastTerm());
+            case RaftMessage.PreVoteResponse response ->
+                new RaftMessageHeader(Kind.PRE_VOTE_RESPONSE, response.term())
+                        .number(response.requestTerm())
+                        .flag(response.granted());
+            case RaftMessage.RequestVote request ->
+                new RaftMessageHeader(Kind.REQUEST_VOTE, request.term())
+                        .entry(request.lastIndex(), request.lastTerm())
+                        .flag(request.transfer());
+            case RaftMessage.RequestVoteResponse response ->
+                new RaftMessageHeader(Kind.REQUEST_VOTE_RESPONSE, response.term())
+                        .number(response.requestTerm())
+                        .flag(response.granted());
+            case RaftMessage.TimeoutNow _ -> new RaftMessageHeader(Kind.TIMEOUT_NOW, message.term());
+            case RaftMessage.ReadIndex request ->
+                new RaftMessageHeader(Kind.READ_INDEX, request.term()).number(request.sequence());
+            case RaftMessage.ReadIndexResponse response ->
+                new RaftMessageHeader(Kind.READ_INDEX_RESPONSE, response.term())
+                        .number(response.sequence())
+                        .flag(response.follows());
+            case RaftMessage.InstallSnapshot chunk ->
+                new RaftMessageHeader(Kind.INSTALL_SNAPSHOT, chunk.term())
+                        .entry(chunk.index(), chunk.indexTerm())
+                        .number(chunk.offset())
+                        .flag(chunk.done());
+            case RaftMessage.InstallSnapshotResponse response ->
+                new RaftMessageHeader(Kind.INSTALL_SNAPSHOT_RESPONSE, response.term())
+                        .entry(response.index(), response.indexTerm())
+                        .number(response.offset())
+                        .flag(response.done());
+            default -> throw new IllegalArgumentException("cannot encode message: " + message);
+        };
     }
 
     /** Returns empty if this version does not support the message type. */

@@ -96,22 +96,15 @@ public record LimitedTransaction(Transaction delegate, StackScope scope) impleme
                     .map(this::annotations)
                     .orElse(Annotations.getDefaultInstance());
         }
-        if (object instanceof Service service) {
-            return service.getSpec().getAnnotations();
-        }
-        if (object instanceof Task task) {
-            return task.getServiceAnnotations();
-        }
-        if (object instanceof Network network) {
-            return network.getSpec().getAnnotations();
-        }
-        if (object instanceof Volume volume) {
-            return volume.getSpec().getAnnotations();
-        }
-        if (object instanceof Secret secret) {
-            return secret.getSpec().getAnnotations();
-        }
-        return object instanceof Config config ? config.getSpec().getAnnotations() : Annotations.getDefaultInstance();
+        return switch (object) {
+            case Service service -> service.getSpec().getAnnotations();
+            case Task task -> task.getServiceAnnotations();
+            case Network network -> network.getSpec().getAnnotations();
+            case Volume volume -> volume.getSpec().getAnnotations();
+            case Secret secret -> secret.getSpec().getAnnotations();
+            case Config config -> config.getSpec().getAnnotations();
+            default -> Annotations.getDefaultInstance();
+        };
     }
 
     private static boolean isFirstVersion(Message object) {

@@ -70,22 +70,18 @@ public final class PluginOperations implements ControlMethods {
 
     @Override
     public void register(MethodBindings api) {
-        api.addUnary(
-                ControlGrpc.getListPluginsMethod(),
-                call -> PluginList.newBuilder()
-                        .addAllPlugins(list(store.view()))
-                        .build());
+        api.addUnary(ControlGrpc.getListPluginsMethod(), _ -> response(list(store.view())));
         api.addUnary(
                 ControlGrpc.getGetPluginMethod(),
                 call -> PluginValidator.find(list(store.view()), call.getReference()));
         api.addUnary(ControlGrpc.getCreatePluginMethod(), this::create);
         api.addUnary(ControlGrpc.getUpdatePluginMethod(), this::update);
-        api.addUnary(
-                ControlGrpc.getChangePluginsMethod(),
-                call -> PluginList.newBuilder()
-                        .addAllPlugins(apply(call.getPluginsList()))
-                        .build());
+        api.addUnary(ControlGrpc.getChangePluginsMethod(), call -> response(apply(call.getPluginsList())));
         api.addAction(ControlGrpc.getRemovePluginMethod(), call -> remove(call.getReference()));
+    }
+
+    private static PluginList response(List<SwarmPlugin> plugins) {
+        return PluginList.newBuilder().addAllPlugins(plugins).build();
     }
 
     /** Replicates a jar to a majority of the managers. */

@@ -73,13 +73,9 @@ final class ServicesAfterChange {
     }
 
     private Indexed<ServiceDefinition> by(Index<ServiceDefinition> index) {
-        Indexed<Service> stored = view.services()
-                .by(new TableIndex<>(
-                        index,
-                        "",
-                        service -> SpecsInUse.required(service)
-                                .map(SpecDefinition::new)
-                                .flatMap(index::keys)));
+        Function<Service, Stream<String>> keys =
+                service -> SpecsInUse.required(service).map(SpecDefinition::new).flatMap(index::keys);
+        Indexed<Service> stored = view.services().by(new TableIndex<>(index, "", keys));
         Indexed<ServiceDefinition> changed = writtenByIndex.computeIfAbsent(index, first -> index.on(written));
         Indexed<ServiceDefinition> ofReleases = index.on(ofReleases().toList());
         return new Indexed<>(
