@@ -4,7 +4,7 @@ classpath=$root/itests/target/bench.classpath
 
 compile() { # OPTION...
     (cd "$root" && ./mvnw -q -ntp -pl itests "$@" -Dmdep.outputFile="$classpath" \
-        test-compile org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath) && touch "$classpath"
+        test-compile org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath) && touch "$classpath"
 }
 
 if [[ ! -f $classpath || $(find "$archive" "$root"/{,itests/}pom.xml "$root/itests/src" -type f -newer "$classpath") ]]; then
