@@ -34,8 +34,7 @@ import org.skep.rules.volume.VolumeUse;
 /** Saves volumes that have the same node and the same mode. Unless the mode is {@code live}, all show the same moment. */
 final class BackupProcedure {
     private static final Duration DEFAULT_MAX_PAUSE = Duration.ofSeconds(10);
-    /** A node that is only cut off ends restic when the node notices the loss of its session. */
-    private static final Duration RESTIC_END_TIME = Duration.ofMinutes(1);
+
     /** restic itself removes an older lock. */
     private static final Duration LOCK_LIFETIME = Duration.ofMinutes(30);
     /** The errors with which a node reports that it cannot make a consistent copy. */
@@ -112,7 +111,7 @@ final class BackupProcedure {
     private String lostHostname(VolumeRun member) {
         Failover failover = member.volume().getBackup().getFailover();
         Duration age = Duration.between(Times.instant(failover.getFailedAt()), group.clock.instant());
-        return age.compareTo(RESTIC_END_TIME) >= 0 && age.compareTo(LOCK_LIFETIME) < 0 ? failover.getHostname() : "";
+        return age.compareTo(LOCK_LIFETIME) < 0 ? failover.getHostname() : "";
     }
 
     private void copy(VolumeRun member) throws InterruptedException {

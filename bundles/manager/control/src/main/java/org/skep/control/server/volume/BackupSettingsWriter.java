@@ -155,8 +155,8 @@ public final class BackupSettingsWriter {
                         && next.getSchedule().equals(stored.getSchedule()))) {
             return Optional.of("change the target or the schedule of a volume's backups");
         }
-        if (next.getMode() == VolumeBackupPolicy.Mode.LIVE
-                && volume.getSpec().getRelocate() == RelocatePolicy.RESTORE) {
+        boolean restores = volume.getSpec().getRelocate() == RelocatePolicy.RESTORE;
+        if (restores && next.getMode() == VolumeBackupPolicy.Mode.LIVE) {
             return Optional.of("set the mode live for a volume with the policy restore");
         }
         if (hasRules && DeletionRules.shortens(stored, next)) {
@@ -175,7 +175,7 @@ public final class BackupSettingsWriter {
             return Optional.of("change or remove another user's mode or command in a volume's backups");
         }
         return Optional.of("change the timeout or the pause limit of a schedule, or of another user's backups")
-                .filter(any -> (hasRules || !ofOthers.isEmpty())
+                .filter(any -> (hasRules || restores || !ofOthers.isEmpty())
                         && !(next.getTimeout().equals(stored.getTimeout())
                                 && next.getMaxPause().equals(stored.getMaxPause())));
     }

@@ -18,6 +18,7 @@ import org.skep.protocol.access.UserChange;
 import org.skep.protocol.access.UserRole;
 import org.skep.protocol.control.DeployStackRequest;
 import org.skep.protocol.volume.BackupSetting;
+import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.SnapshotRetention;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRequest;
@@ -85,6 +86,19 @@ class BackupSettingsWriterTest extends AuthorizationTestBase {
                 keeping(30).clearVerify())) {
             assertThat(deploy(Role.OPERATOR, weaker)).as("%s", weaker).isEqualTo("FORBIDDEN");
         }
+    }
+
+    @Test
+    void limitedUserCannotShortenThePauseOfAVolumeWithThePolicyRestore() throws InterruptedException {
+        VolumeBackupPolicy.Builder policy = VolumeBackupPolicy.newBuilder();
+        assertThat(deploy(Role.ADMIN, policy)).isEmpty();
+        Volume.Builder restored = volume().toBuilder();
+        restored.getSpecBuilder().setRelocate(RelocatePolicy.RESTORE);
+        managers.store().write(tx -> tx.update(restored.build()));
+
+        policy.getMaxPauseBuilder().setSeconds(1);
+
+        assertThat(deploy(Role.OPERATOR, policy)).isEqualTo("FORBIDDEN");
     }
 
     private Volume volume() {
