@@ -134,6 +134,19 @@ class FailoverTest extends StackFixture implements DataObserver {
                 .extracting(container -> container.host.name)
                 .containsExactlyInAnyOrder("host2", "host3");
         assertThat(reasons()).contains("old copy of volume app_data", "--use-node host1");
+        assertFails("volume backup app_data", "volume update app_data --use-node NODE");
+    }
+
+    @Test
+    void alertOffersTheOldCopyOnlyWhileANodeHasThatCopy() {
+        startWith(RESTORE, RESTORE);
+        cutPower(120);
+        run("node rm --force host1");
+
+        assertThat(conditions())
+                .filteredOn(alert -> alert.type().equals("volume-restored"))
+                .hasSize(2)
+                .allSatisfy(alert -> assertThat(alert.summary()).doesNotContain("old copy", "--use-node"));
     }
 
     @Test

@@ -160,7 +160,7 @@ final class BackupWriter {
                     "VOLUME_ON_SEVERAL_NODES",
                     "several nodes have their own data",
                     "put {{.Task.Slot}} or {{.Node.Hostname}} in the volume's name, or run \"volume update " + name
-                            + " --backup-exclude\"");
+                            + "\" with --use-node NODE or --backup-exclude");
         }
         volumeRuns.backUp(volume, run -> addSnapshot(volume, run));
     }

@@ -34,7 +34,8 @@ record BackupNodes(View view) {
                     "VOLUME_ON_SEVERAL_NODES",
                     "several nodes have their own data of volume " + name + ": "
                             + locations.stream().map(VolumeLocations::nodeName).collect(Collectors.joining(", ")),
-                    "give each replica its own volume, with {{.Task.Slot}} in the name");
+                    "keep one node's data with \"volume update " + name
+                            + " --use-node NODE\", or give each replica its own volume, with {{.Task.Slot}} in the name");
         }
         VolumeLocation location = locations.get(0);
         return view.nodes()

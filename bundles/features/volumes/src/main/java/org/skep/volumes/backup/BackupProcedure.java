@@ -22,7 +22,6 @@ import org.skep.protocol.VolumeBackupSummary;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.BackupSetting;
 import org.skep.protocol.volume.Consistency;
-import org.skep.protocol.volume.Failover;
 import org.skep.protocol.volume.RecoveryPoint;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRun;
@@ -35,8 +34,6 @@ import org.skep.rules.volume.VolumeUse;
 final class BackupProcedure {
     private static final Duration DEFAULT_MAX_PAUSE = Duration.ofSeconds(10);
 
-    /** restic itself removes an older lock. */
-    private static final Duration LOCK_LIFETIME = Duration.ofMinutes(30);
     /** The errors with which a node reports that it cannot make a consistent copy. */
     private static final Pattern COPY_PROBLEM = Pattern.compile("PAUSE_.*|COPY_FAILED|NO_SPACE|RSYNC_MISSING");
 
@@ -95,7 +92,7 @@ final class BackupProcedure {
             member.update(volume -> new RetentionGuard(volume).beforeBackup(policy, group.startedAt));
         }
         member.showStep("opening the repository");
-        member.call(node, step(member, VolumeBackupStep.Action.PREPARE).setLostHostname(lostHostname(member)));
+        member.call(node, step(member, VolumeBackupStep.Action.PREPARE));
         if (policy.getBeforeCount() > 0) {
             new BeforeCommand(member).run(node, policy.getBeforeList());
         }
@@ -105,13 +102,6 @@ final class BackupProcedure {
                     .require(
                             BackupSetting.BACKUP_SETTING_MODE, new VolumeUse(member.view()).liveTasks(member.volume()));
         }
-    }
-
-    /** Returns the host whose lock would prevent all backups after an automatic restore, or an empty string. */
-    private String lostHostname(VolumeRun member) {
-        Failover failover = member.volume().getBackup().getFailover();
-        Duration age = Duration.between(Times.instant(failover.getFailedAt()), group.clock.instant());
-        return age.compareTo(LOCK_LIFETIME) < 0 ? failover.getHostname() : "";
     }
 
     private void copy(VolumeRun member) throws InterruptedException {

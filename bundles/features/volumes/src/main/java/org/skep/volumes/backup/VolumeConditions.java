@@ -103,6 +103,9 @@ public final class VolumeConditions implements ConditionSource {
                                 .isAfter(Times.instant(failover.getRestoredAt()).plus(MIN_REPORT_TIME))) {
             return Optional.empty();
         }
+        String oldCopy =
+                ", and has the old copy. To return to that copy, scale the services to 0, and run \"volume update "
+                        + Names.of(volume) + " --use-node " + failover.getHostname() + "\"";
         return Optional.of(warning(
                 "volume-restored",
                 volume,
@@ -110,8 +113,7 @@ public final class VolumeConditions implements ConditionSource {
                         + failover.getHostname() + " after "
                         + time(failover.getPoint().getTime()) + ". That node was marked as down at "
                         + time(failover.getFailedAt())
-                        + ", and has the old copy. To return to that copy, scale the services to 0, and run \"volume update "
-                        + Names.of(volume) + " --use-node " + failover.getHostname() + "\"",
+                        + (hasOldCopy ? oldCopy : ""),
                 Duration.ZERO));
     }
 

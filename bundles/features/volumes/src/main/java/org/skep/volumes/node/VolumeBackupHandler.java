@@ -78,7 +78,7 @@ final class VolumeBackupHandler {
             case LIST -> result.addAllSnapshots(repository.snapshots().orElse(List.of()));
             case PREPARE -> {
                 directories.existing(volume);
-                repository.prepare(step.getLostHostname());
+                repository.prepare();
             }
             case COPY -> new BackupCopy(directories.existing(volume)).create();
             case PAUSE ->

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.skep.api.text.Durations;
 
 /** Collects the output of one restic command, with bounded memory. Thread-safe. */
 final class ResticOutput {
@@ -29,7 +27,6 @@ final class ResticOutput {
     private static final Pattern PROCESSED = Pattern.compile("^processed \\d+ files, ([0-9.]+) ([KMGT]?)i?B in ");
     private static final Pattern LOCKED = Pattern.compile("(locked (?:exclusively )?by PID \\d+ on \\S+)");
 
-    private static final Pattern LOCK_AGE = Pattern.compile("lock was created at [-\\d :]+ \\((\\S+) ago\\)");
     private static final Pattern EXPIRED = Pattern.compile("^\\{([0-9a-f ]+)}$");
     private static final Pattern NOT_REMOVED = Pattern.compile("^(Remove\\(|unable to remove).*");
     /** The messages of the local, SFTP, REST and S3 back ends. S3 also reports that a wrong key "does not exist". */
@@ -111,13 +108,6 @@ final class ResticOutput {
 
     synchronized String lockHolder() {
         return findLast(LOCKED).map(lock -> oneLine(lock.group(1))).orElse("locked");
-    }
-
-    /** Returns the time since the holder has last renewed the lock, or zero if that time is unknown. */
-    synchronized Duration lockAge() {
-        return findLast(LOCK_AGE)
-                .flatMap(age -> Durations.tryParse(age.group(1)))
-                .orElse(Duration.ZERO);
     }
 
     /** Returns the fields of each object of the command's JSON result. */

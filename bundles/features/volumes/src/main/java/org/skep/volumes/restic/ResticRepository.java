@@ -15,7 +15,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
@@ -53,8 +52,6 @@ public final class ResticRepository {
             Consistency.CONSISTENT, "/dev/null/consistent", Consistency.NOT_CONSISTENT, "/dev/null/not-consistent");
 
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(40);
-    /** A running restic renews its lock every five minutes. */
-    private static final Duration ABANDONED_LOCK_AGE = Duration.ofMinutes(6);
 
     /** The leader limits the time of long commands, and cancels the request. */
     private static final Duration NO_TIMEOUT = Duration.ofDays(365);
@@ -148,27 +145,12 @@ public final class ResticRepository {
 
     /** Creates the repository if necessary, removes stale locks, and checks that a backup can lock the repository. */
     public void prepare() throws InterruptedException {
-        prepare("");
-    }
-
-    /** @param lostHostname a host that has failed, and may have left an exclusive lock; or empty */
-    public void prepare(String lostHostname) throws InterruptedException {
         if (snapshots().isEmpty()) {
             open("init");
         } else {
             open("unlock");
-            // An exclusive lock is the only lock, so no other process loses a lock.
-            if (!lostHostname.isEmpty() && hasAbandonedLock(lostHostname)) {
-                open("unlock", "--remove-all");
-            }
             open("cat", "config");
         }
-    }
-
-    private boolean hasAbandonedLock(String hostname) throws InterruptedException {
-        ResticOutput output = run(ROOT, OPEN_TIMEOUT, List.of("cat", "config")).output();
-        return output.lockHolder().matches("locked exclusively by PID \\d+ on " + Pattern.quote(hostname))
-                && output.lockAge().compareTo(ABANDONED_LOCK_AGE) >= 0;
     }
 
     private void open(String... arguments) throws InterruptedException {

@@ -258,33 +258,6 @@ class VolumeBackupHandlerTest {
         assertThat(problem.getHint()).contains("30 minutes");
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "host2, 6m4.110115296s, ''",
-        "host2, 4m59.5s, BACKUP_REPOSITORY_LOCKED",
-        "host2, -7m0s, BACKUP_REPOSITORY_LOCKED",
-        "host22, 7m0s, BACKUP_REPOSITORY_LOCKED",
-        "host, 7m0s, BACKUP_REPOSITORY_LOCKED"
-    })
-    void preparingRemovesOnlyAnAbandonedLockOfTheHostThatARestoreHasReplaced(String host, String age, String code)
-            throws Exception {
-        VolumeBackupHandler handler = withFakeRestic("""
-        snapshots*|unlock) echo '[]';;
-        'unlock --remove-all') touch "$0.unlocked";;
-        *) [ -e "$0.unlocked" ] || { echo 'repository is already locked exclusively by PID 7 on host2 by root'
-            echo 'lock was created at 2027-01-08 10:37:50 (%s ago)'; exit 1; };;
-        """.formatted(age));
-
-        assertThat(handler.handle(
-                                directories,
-                                step.setAction(Action.PREPARE)
-                                        .setLostHostname(host)
-                                        .build())
-                        .getProblem()
-                        .getCode())
-                .isEqualTo(code);
-    }
-
     @Test
     void restoreLeavesSelinuxLabelsAloneIfResticCan() throws Exception {
         VolumeBackupHandler handler = withFakeRestic("""
