@@ -6,8 +6,9 @@ command -v debootstrap >/dev/null || { echo "$bench: debootstrap is missing" >&2
 debian=$root/itests/target/debian
 if [[ ! -x $debian/usr/bin/rpm ]]; then
     echo "Building a Debian system (first run only)" >&2
-    debootstrap --variant=minbase --include=systemd-sysv,dbus,openssh-server,openjdk-25-jre-headless,rpm trixie \
-        "$work/debian" >"$work/debootstrap" || { tail -n 3 "$work/debootstrap" >&2; exit 1; }
+    # The package of the previous release requires the default JRE.
+    debootstrap --variant=minbase --include=systemd-sysv,dbus,openssh-server,default-jre-headless,openjdk-25-jre-headless,rpm \
+        trixie "$work/debian" >"$work/debootstrap" || { tail -n 3 "$work/debootstrap" >&2; exit 1; }
     rm -rf "$debian"
     mkdir -p "${debian%/*}"
     mv "$work/debian" "$debian"
