@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.file.IoReasons;
 import org.skep.api.swarm.Controller;
@@ -78,7 +79,7 @@ public final class AcmeController implements Controller {
     /** The host names that have an open order. */
     private final Set<String> ordering = new TreeSet<>();
 
-    private Optional<AcmeClient> client = Optional.empty();
+    private volatile Optional<AcmeClient> client = Optional.empty();
     private Instant ordersPausedUntil = Instant.EPOCH;
 
     @Activate
@@ -89,6 +90,11 @@ public final class AcmeController implements Controller {
     AcmeController(ChallengeProbe probe, DnsChallenges dns) {
         this.dns = dns;
         this.probe = probe;
+    }
+
+    @Deactivate
+    void deactivate() {
+        client.ifPresent(AcmeClient::close);
     }
 
     @Override

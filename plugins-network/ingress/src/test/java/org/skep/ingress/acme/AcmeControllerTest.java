@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,19 +36,22 @@ class AcmeControllerTest {
     private boolean resolves = true;
     private boolean responds = true;
 
+    private AcmeController controller;
+
     @BeforeEach
     void start() {
         swarm.set(IngressSettings.ACME_DIRECTORY, ca.url("directory"));
         swarm.start(new RouteController());
         swarm.start(new CertificateController());
-        swarm.start(new AcmeController(
+        controller = new AcmeController(
                 (host, port, thumbprint) -> {
                     if (!resolves) {
                         throw new UnknownHostException(host);
                     }
                     return responds;
                 },
-                new DnsChallenges()));
+                new DnsChallenges());
+        swarm.start(controller);
     }
 
     @AfterEach
@@ -74,6 +79,20 @@ class AcmeControllerTest {
         new CommandLine(command).parseArgs(StubCa.HOST);
         command.run(null);
         swarm.advance(ORDER_TIME);
+    }
+
+    @Test
+    void deactivationEndsTheThreadOfTheHttpClient() throws InterruptedException {
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+        deployAndWait();
+        List<Thread> started = Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> !before.contains(thread) && thread.getName().endsWith("-SelectorManager"))
+                .toList();
+        assertThat(started).hasSize(1);
+
+        controller.deactivate();
+
+        assertThat(started.getFirst().join(Duration.ofSeconds(10))).isTrue();
     }
 
     @Test
