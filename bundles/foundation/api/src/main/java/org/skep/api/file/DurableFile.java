@@ -4,6 +4,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
@@ -94,9 +95,13 @@ public final class DurableFile {
         syncDirectory(file.getParent());
     }
 
-    /** Syncs a directory, which makes the creation, renaming and deletion of its entries durable. */
+    /**
+     * Syncs a directory, which makes the creation, renaming and deletion of its entries durable. An interrupt does not
+     * stop the sync, because the change has already been made.
+     */
     public static void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+        // An interrupt would close a FileChannel. This channel's force() also runs on the calling thread.
+        try (AsynchronousFileChannel channel = AsynchronousFileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }

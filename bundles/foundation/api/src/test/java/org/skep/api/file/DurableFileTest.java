@@ -29,6 +29,21 @@ class DurableFileTest {
     }
 
     @Test
+    void completesRenameAndDeletionOnInterruptedThread() throws IOException {
+        Path file = Files.writeString(directory.resolve("node.json"), "{}");
+
+        Thread.currentThread().interrupt();
+        try {
+            DurableFile.rename(file, directory.resolve("leaving"));
+            DurableFile.delete(directory.resolve("leaving"));
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
     void overwritesLeftoverTemporaryFile() throws IOException {
         Files.writeString(directory.resolve("role.new"), "half");
 
