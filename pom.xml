@@ -25,6 +25,7 @@
     <module>bundles/foundation/rules</module>
     <module>bundles/foundation/backup-file</module>
     <module>bundles/foundation/files</module>
+    <module>bundles/foundation/archives</module>
     <module>bundles/foundation/template</module>
     <module>bundles/foundation/http</module>
     <module>bundles/foundation/plugins</module>
@@ -337,6 +338,11 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.access</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.archives</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

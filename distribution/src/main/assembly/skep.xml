@@ -137,6 +137,7 @@
         <include>org.skep:org.skep.template</include>
         <include>org.skep:org.skep.compose</include>
         <include>org.skep:org.skep.http</include>
+        <include>org.skep:org.skep.archives</include>
         <include>org.skep:org.skep.docker.json</include>
         <include>org.skep:org.skep.store</include>
         <include>org.skep:org.skep.rules</include>

@@ -1,4 +1,4 @@
-# The fast client for skepd: sends a command over the local socket and prints the output. The package org.skep.shell.local
+# The fast client for skepd: sends a command over the local socket and prints the output. The package org.skep.shell.frames
 # implements the server and documents the frame types. Help, errors and unusual cases fall back to the Java client.
 # Loading a module would take longer than everything else, so a few Linux constants are hard-coded.
 use strict;

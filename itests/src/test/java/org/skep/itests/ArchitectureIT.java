@@ -43,6 +43,7 @@ class ArchitectureIT {
             Map.entry("org.skep.template", Set.of("protocol", "api")),
             Map.entry("org.skep.compose", Set.of("protocol", "api", "template")),
             Map.entry("org.skep.http", Set.of("api")),
+            Map.entry("org.skep.archives", Set.of("api")),
             Map.entry("org.skep.docker.json", Set.of("protocol", "api", "template")),
             Map.entry("org.skep.store", Set.of("protocol", "api", "template", "daemon")),
             Map.entry("org.skep.rules", Set.of("protocol", "api", "store", "template", "daemon")),
@@ -140,7 +141,7 @@ class ArchitectureIT {
             Map.entry(
                     "org.skep.node",
                     Set.of("protocol", "api", "store", "control", "pki", "rpc", "daemon", "rules", "backup.file")),
-            Map.entry("org.skep.runtime.docker", Set.of("api", "http")),
+            Map.entry("org.skep.runtime.docker", Set.of("api", "http", "archives")),
             Map.entry("org.skep.runtime.process", Set.of("api")),
             Map.entry("org.skep.volume.local", Set.of("api")),
             Map.entry("org.skep.volume.nfs", Set.of("api")),

@@ -1,5 +1,6 @@
 package org.skep.provisioning;
 
+import org.skep.access.keys.SshAgentClient;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;

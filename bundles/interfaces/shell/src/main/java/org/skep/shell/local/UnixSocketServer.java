@@ -1,5 +1,7 @@
 package org.skep.shell.local;
 
+import org.skep.shell.frames.FrameSession;
+import org.skep.shell.frames.FrameConnection;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -59,7 +61,7 @@ public final class UnixSocketServer {
     private final Path historyDirectory;
     private final Path socket;
     /** The reader thread of each connection. */
-    private final Map<LocalConnection, Thread> openConnections = new ConcurrentHashMap<>();
+    private final Map<FrameConnection, Thread> openConnections = new ConcurrentHashMap<>();
 
     private final Optional<ServerSocketChannel> server;
     private final Thread acceptThread;
@@ -71,7 +73,7 @@ public final class UnixSocketServer {
         historyDirectory = config.stateDir().resolve("history");
         socket = config.stateDir().resolve("shell").resolve("socket");
         server = listen();
-        acceptThread = LocalConnection.newDaemonThread("skep-local-accept", () -> server.ifPresent(this::accept));
+        acceptThread = FrameConnection.newDaemonThread("skep-local-accept", () -> server.ifPresent(this::accept));
         acceptThread.start();
     }
 
@@ -132,11 +134,11 @@ public final class UnixSocketServer {
         String user = client.getOption(ExtendedSocketOptions.SO_PEERCRED).user().getName();
         SessionIdentity identity =
                 new SessionIdentity(FileUsers.LOCAL, () -> Role.ADMIN, "unix:" + user, Optional.of(Login.builtIn("")));
-        LocalConnection connection = new LocalConnection(
+        FrameConnection connection = new FrameConnection(
                 client,
                 (request, sender, in) ->
-                        new LocalClientSession(shell, audit, historyDirectory, identity, request, sender, in));
-        Thread reader = LocalConnection.newDaemonThread("skep-local-input", () -> {
+                        new FrameSession(shell, audit, historyDirectory, identity, request, sender, in));
+        Thread reader = FrameConnection.newDaemonThread("skep-local-input", () -> {
             auditSessionEvent("login", identity);
             connection.run();
             auditSessionEvent("logout", identity);
@@ -170,9 +172,9 @@ public final class UnixSocketServer {
             Files.deleteIfExists(socket);
             long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
             acceptThread.join(STOP_TIMEOUT.toMillis());
-            Map<LocalConnection, Thread> connections = Map.copyOf(openConnections);
-            connections.keySet().forEach(LocalConnection::close);
-            for (Map.Entry<LocalConnection, Thread> each : connections.entrySet()) {
+            Map<FrameConnection, Thread> connections = Map.copyOf(openConnections);
+            connections.keySet().forEach(FrameConnection::close);
+            for (Map.Entry<FrameConnection, Thread> each : connections.entrySet()) {
                 each.getKey().awaitEnd(each.getValue(), Duration.ofNanos(deadline - System.nanoTime()));
             }
         } catch (IOException e) {

@@ -1,5 +1,6 @@
 package org.skep.shell.local;
 
+import org.skep.shell.frames.Frames;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;

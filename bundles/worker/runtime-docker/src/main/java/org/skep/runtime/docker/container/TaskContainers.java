@@ -1,5 +1,6 @@
 package org.skep.runtime.docker.container;
 
+import org.skep.archives.HostFileCopier;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.TopContainerResponse;

@@ -1,5 +1,8 @@
 package org.skep.runtime.docker.image;
 
+import org.skep.archives.DockerIgnoreRules;
+import org.skep.archives.TarStream;
+import org.skep.archives.HostTarWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -10,8 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Set;
-import org.skep.runtime.docker.client.HostTarWriter;
-import org.skep.runtime.docker.client.TarStream;
 
 /**
  * Packs a build context as a tar archive for the engine. Modes, links and empty directories are preserved; owners are

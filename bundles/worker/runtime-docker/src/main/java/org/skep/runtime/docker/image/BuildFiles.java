@@ -1,5 +1,6 @@
 package org.skep.runtime.docker.image;
 
+import org.skep.archives.DockerIgnoreRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

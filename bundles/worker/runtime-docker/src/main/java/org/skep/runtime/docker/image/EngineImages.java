@@ -1,5 +1,6 @@
 package org.skep.runtime.docker.image;
 
+import org.skep.archives.GitCheckout;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;

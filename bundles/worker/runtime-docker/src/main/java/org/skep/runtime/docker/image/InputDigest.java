@@ -1,5 +1,7 @@
 package org.skep.runtime.docker.image;
 
+import org.skep.archives.GitCheckout;
+import org.skep.archives.DockerIgnoreRules;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -2,6 +2,7 @@ package org.skep.runtime.docker.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.skep.archives.GitCheckout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package org.skep.shell.local;
+package org.skep.shell.frames;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,10 +10,10 @@ import java.io.PrintStream;
 import java.nio.channels.Channels;
 import org.junit.jupiter.api.Test;
 
-class LocalPromptReaderTest {
+class FramePromptReaderTest {
 
     private static String read(String typed, boolean hidden) throws Exception {
-        LocalPromptReader reader = new LocalPromptReader(
+        FramePromptReader reader = new FramePromptReader(
                 new FrameSender(Channels.newChannel(OutputStream.nullOutputStream())),
                 new ByteArrayInputStream(typed.getBytes(UTF_8)),
                 new PrintStream(OutputStream.nullOutputStream(), false, UTF_8));

@@ -1,4 +1,4 @@
-package org.skep.runtime.docker.image;
+package org.skep.archives;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,15 +17,15 @@ import java.util.stream.Stream;
  * The commit that a working tree has checked out, and the names of the repository's tags. Skep does not run
  * {@code git}, because a repository's configuration can make {@code git} run any program.
  */
-record GitCheckout(String commit, Set<String> tags) {
+public record GitCheckout(String commit, Set<String> tags) {
 
-    static final String DIRECTORY = ".git";
+    public static final String DIRECTORY = ".git";
 
     private static final String TAGS = "refs/tags/";
     private static final int MAX_FILE_BYTES = 8 << 20;
 
     /** Finds the working tree that contains a directory. */
-    static Optional<GitCheckout> containing(Path directory) {
+    public static Optional<GitCheckout> containing(Path directory) {
         return Stream.iterate(directory, parent -> parent != null, Path::getParent)
                 .filter(parent -> Files.exists(parent.resolve(DIRECTORY)))
                 .findFirst()
@@ -33,7 +33,7 @@ record GitCheckout(String commit, Set<String> tags) {
     }
 
     /** Returns empty if the directory is not the root of a working tree, or the repository has an unknown format. */
-    static Optional<GitCheckout> at(Path root) {
+    public static Optional<GitCheckout> at(Path root) {
         try {
             // In a linked working tree or a submodule, .git is a file that names the directory.
             Path git =

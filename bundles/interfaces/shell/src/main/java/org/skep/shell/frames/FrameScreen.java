@@ -1,4 +1,4 @@
-package org.skep.shell.local;
+package org.skep.shell.frames;
 
 import java.io.InputStream;
 import org.skep.api.command.Session;
@@ -8,7 +8,7 @@ import org.skep.shell.channel.RemoteTerminal;
  * The terminal of a local client that runs one command. The client's kernel provides the line discipline, and the
  * client switches the mode on request.
  */
-final class LocalScreen implements Session.Screen {
+final class FrameScreen implements Session.Screen {
 
     private static final int DEFAULT_WIDTH = 80;
     private static final int DEFAULT_HEIGHT = 24;
@@ -19,7 +19,7 @@ final class LocalScreen implements Session.Screen {
     private volatile ClientRequest.WindowSize window;
     private volatile Runnable resizeListener = () -> {};
 
-    LocalScreen(FrameSender sender, InputStream in, boolean colour, ClientRequest.WindowSize window) {
+    FrameScreen(FrameSender sender, InputStream in, boolean colour, ClientRequest.WindowSize window) {
         this.sender = sender;
         this.in = in;
         this.colour = colour;

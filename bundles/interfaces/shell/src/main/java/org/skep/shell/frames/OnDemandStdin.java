@@ -1,4 +1,4 @@
-package org.skep.shell.local;
+package org.skep.shell.frames;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,7 +8,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
 /** The client's standard input. Data is requested from the client only when a command reads. */
-final class OnDemandStdin extends InputStream {
+public final class OnDemandStdin extends InputStream {
 
     private static final byte[] END_OF_INPUT = {};
 

@@ -1,4 +1,4 @@
-package org.skep.runtime.docker.client;
+package org.skep.archives;
 
 import java.io.FilterInputStream;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package org.skep.provisioning;
+package org.skep.access.keys;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
 /**
  * A client for the user's SSH agent. It replaces the agent client of Apache MINA SSHD, which requires native libraries.
  */
-final class SshAgentClient extends AbstractAgentProxy {
+public final class SshAgentClient extends AbstractAgentProxy {
 
     private static final int MAX_RESPONSE_SIZE = 256 << 10;
 
@@ -37,7 +37,7 @@ final class SshAgentClient extends AbstractAgentProxy {
     }
 
     /** Returns whether an agent listens on the socket and has at least one key. */
-    static boolean hasKeys(Path path) {
+    public static boolean hasKeys(Path path) {
         try (SshAgentClient agent = new SshAgentClient(path)) {
             return agent.getIdentities().iterator().hasNext();
         } catch (IOException e) {
@@ -45,7 +45,7 @@ final class SshAgentClient extends AbstractAgentProxy {
         }
     }
 
-    static SshAgentFactory factory(Path path) {
+    public static SshAgentFactory factory(Path path) {
         return new SshAgentFactory() {
             @Override
             public List<ChannelFactory> getChannelForwardingFactories(FactoryManager manager) {

@@ -1,4 +1,4 @@
-package org.skep.shell.local;
+package org.skep.shell.frames;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,7 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * the command thread, and an interrupt during a write would close the channel. Output that accumulates while the client
  * is busy is sent as one frame.
  */
-final class FrameSender implements Runnable {
+public final class FrameSender implements Runnable {
 
     private static final int MAX_QUEUED_BYTES = 64 * 1024;
 

@@ -1,4 +1,4 @@
-package org.skep.shell.local;
+package org.skep.shell.frames;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -14,7 +14,7 @@ import java.util.Optional;
  *     (columns and rows, if input and output are a terminal) and {@code SKEP_ANSWERS} (set if a user can see prompts on
  *     standard error and type answers)
  */
-record ClientRequest(List<String> words, Map<String, String> variables) {
+public record ClientRequest(List<String> words, Map<String, String> variables) {
 
     static final String WINDOW_SIZE_VARIABLE = "SKEP_SCREEN";
     static final String CAN_PROMPT_VARIABLE = "SKEP_ANSWERS";

@@ -1,4 +1,4 @@
-package org.skep.shell.local;
+package org.skep.shell.frames;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -15,9 +15,9 @@ import org.slf4j.LoggerFactory;
  * A client connection on the local socket, from the request to the exit status. One thread reads frames, one writes
  * them, and one runs the command.
  */
-final class LocalConnection implements Runnable {
+public final class FrameConnection implements Runnable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LocalConnection.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FrameConnection.class);
 
     /** Linux limits a program's arguments and environment to 6 MiB. */
     private static final int MAX_REQUEST_SIZE = 8 << 20;
@@ -31,15 +31,15 @@ final class LocalConnection implements Runnable {
     private volatile Thread worker;
 
     /** @param sessionFactory creates the session for a request */
-    LocalConnection(SocketChannel channel, SessionFactory sessionFactory) {
+    public FrameConnection(SocketChannel channel, SessionFactory sessionFactory) {
         this.channel = channel;
         this.sessionFactory = sessionFactory;
         sender = new FrameSender(channel);
         in = new OnDemandStdin(sender);
     }
 
-    interface SessionFactory {
-        LocalClientSession create(ClientRequest request, FrameSender sender, OnDemandStdin in);
+    public interface SessionFactory {
+        FrameSession create(ClientRequest request, FrameSender sender, OnDemandStdin in);
     }
 
     /**
@@ -64,7 +64,7 @@ final class LocalConnection implements Runnable {
             if (first.kind() != Frames.REQUEST) {
                 throw new IOException("unexpected first frame '" + first.kind() + "'");
             }
-            LocalClientSession session = sessionFactory.create(ClientRequest.parse(first.content()), sender, in);
+            FrameSession session = sessionFactory.create(ClientRequest.parse(first.content()), sender, in);
             newDaemonThread("skep-local-output", sender).start();
             worker = newDaemonThread("skep-local-command", () -> runSession(session));
             worker.start();
@@ -83,7 +83,7 @@ final class LocalConnection implements Runnable {
         }
     }
 
-    private void readFrames(LocalClientSession session) throws IOException {
+    private void readFrames(FrameSession session) throws IOException {
         while (true) {
             Frames.Frame frame = Frames.read(channel, MAX_FRAME_SIZE);
             switch (frame.kind()) {
@@ -97,7 +97,7 @@ final class LocalConnection implements Runnable {
         }
     }
 
-    private void runSession(LocalClientSession session) {
+    private void runSession(FrameSession session) {
         int status = Shell.FAILED;
         try {
             status = session.run();
@@ -115,7 +115,7 @@ final class LocalConnection implements Runnable {
     }
 
     /** Closes the connection, even if a command is running. */
-    void close() {
+    public void close() {
         try {
             channel.close();
         } catch (IOException e) {
@@ -124,17 +124,17 @@ final class LocalConnection implements Runnable {
     }
 
     /** Waits for the connection's reader thread to end. */
-    void awaitEnd(Thread reader, Duration timeout) throws InterruptedException {
+    public void awaitEnd(Thread reader, Duration timeout) throws InterruptedException {
         // Do not wait if this connection's command is the caller, as when that command stops the shell bundle.
         if (worker != Thread.currentThread()) {
             reader.join(Math.max(1, timeout.toMillis()));
         }
     }
 
-    static Thread newDaemonThread(String name, Runnable task) {
+    public static Thread newDaemonThread(String name, Runnable task) {
         Thread thread = Threads.create(name, task);
         // Class and service lookups in libraries must not depend on the thread that accepted the connection.
-        thread.setContextClassLoader(LocalConnection.class.getClassLoader());
+        thread.setContextClassLoader(FrameConnection.class.getClassLoader());
         return thread;
     }
 }

@@ -1,4 +1,4 @@
-package org.skep.shell.local;
+package org.skep.shell.frames;
 
 import java.io.ByteArrayInputStream;
 import java.io.FilterInputStream;
@@ -14,7 +14,7 @@ import org.skep.shell.session.PromptReader;
  * Reads answers to prompts from the terminal of a local client. The kernel's line discipline handles echo and line
  * editing.
  */
-record LocalPromptReader(FrameSender sender, InputStream in, PrintStream err) implements PromptReader {
+record FramePromptReader(FrameSender sender, InputStream in, PrintStream err) implements PromptReader {
 
     /** Exceeds the size of any secret, so the command rejects a value that has reached this limit. */
     private static final int MAX_HIDDEN_BYTES = 8 << 20;

@@ -1,4 +1,4 @@
-package org.skep.shell.local;
+package org.skep.shell.frames;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -13,42 +13,42 @@ import java.nio.channels.ReadableByteChannel;
  * server requests input. A command that reads nothing therefore leaves standard input to the calling script, and a
  * command that reads slowly is not flooded.
  */
-final class Frames {
+public final class Frames {
 
     /** From the client: see {@link ClientRequest}. */
-    static final char REQUEST = 'r';
+    public static final char REQUEST = 'r';
 
     /** From the client: the name of a signal. */
-    static final char SIGNAL = 's';
+    public static final char SIGNAL = 's';
 
     /** From the client: the new columns and rows of its window. */
-    static final char WINDOW = 'w';
+    public static final char WINDOW = 'w';
 
     /** To the client: a request for input. From the client: the input, which is empty at the end of input. */
-    static final char INPUT = 'i';
+    public static final char INPUT = 'i';
 
     /** To the client: data for its standard output. */
-    static final char OUTPUT = 'o';
+    public static final char OUTPUT = 'o';
 
     /** To the client: data for its standard error. */
-    static final char ERRORS = 'e';
+    public static final char ERRORS = 'e';
 
     /**
      * To the client: the terminal mode, {@code raw}, {@code hidden} (no echo), or empty to restore the original mode.
      */
-    static final char TERMINAL = 't';
+    public static final char TERMINAL = 't';
 
     /** To the client: {@code 1} when an interactive command starts, {@code 0} when it ends. */
-    static final char BUSY = 'b';
+    public static final char BUSY = 'b';
 
     /** To the client: the exit status. */
-    static final char EXIT = 'x';
+    public static final char EXIT = 'x';
 
     private static final int HEADER_SIZE = 5;
 
     private Frames() {}
 
-    record Frame(char kind, byte[] content) {}
+    public record Frame(char kind, byte[] content) {}
 
     /**
      * Waits for the next frame.
@@ -56,7 +56,7 @@ final class Frames {
      * @param maxLength the maximum content length
      * @throws EOFException if the peer has disconnected
      */
-    static Frame read(ReadableByteChannel channel, int maxLength) throws IOException {
+    public static Frame read(ReadableByteChannel channel, int maxLength) throws IOException {
         ByteBuffer header = readFully(channel, ByteBuffer.allocate(HEADER_SIZE));
         char kind = (char) header.get();
         int length = header.getInt();
@@ -75,7 +75,7 @@ final class Frames {
         return buffer.flip();
     }
 
-    static ByteBuffer of(char kind, byte[] content, int offset, int length) {
+    public static ByteBuffer of(char kind, byte[] content, int offset, int length) {
         return ByteBuffer.allocate(HEADER_SIZE + length)
                 .put((byte) kind)
                 .putInt(length)

@@ -1,4 +1,4 @@
-package org.skep.shell.local;
+package org.skep.shell.frames;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,7 +22,7 @@ import org.skep.shell.session.SessionIdentity;
 import org.skep.shell.session.ShellSession;
 
 /** Runs a command or the interactive shell for a local client, and forwards the client's signals and window size. */
-final class LocalClientSession {
+public final class FrameSession {
 
     private final Shell shell;
     private final Audit audit;
@@ -41,7 +41,7 @@ final class LocalClientSession {
     private volatile Consumer<ClientRequest.WindowSize> resize = window -> {};
     private volatile Optional<ShellSession> session = Optional.empty();
 
-    LocalClientSession(
+    public FrameSession(
             Shell shell,
             Audit audit,
             Path historyDirectory,
@@ -82,12 +82,12 @@ final class LocalClientSession {
     }
 
     private int runCommand(String text) {
-        Optional<LocalScreen> screen =
-                request.window().map(window -> new LocalScreen(sender, in, RemoteTerminal.colour(variables), window));
+        Optional<FrameScreen> screen =
+                request.window().map(window -> new FrameScreen(sender, in, RemoteTerminal.colour(variables), window));
         ShellSession shellSession =
                 setCurrentSession(new ShellSession(identity, audit, variables, in, out, err, screen.map(it -> it)));
         if (request.canPrompt()) {
-            shellSession.setPromptReader(new LocalPromptReader(sender, in, err));
+            shellSession.setPromptReader(new FramePromptReader(sender, in, err));
         }
         screen.ifPresent(it -> resize = it::resize);
         Thread worker = Thread.currentThread();

@@ -1,4 +1,4 @@
-package org.skep.runtime.docker.image;
+package org.skep.archives;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,14 +12,14 @@ import org.skep.api.file.TextLines;
  * client library's matcher is not used, because that matcher's {@code **} must match at least one directory, unlike
  * Docker's.
  */
-final class DockerIgnoreRules {
+public final class DockerIgnoreRules {
 
     /** @param excludes true for an exclusion, false for an exception ({@code !}) */
     private record Rule(Pattern pattern, boolean excludes) {}
 
     private final List<Rule> rules = new ArrayList<>();
 
-    DockerIgnoreRules(String text) {
+    public DockerIgnoreRules(String text) {
         TextLines.stripByteOrderMark(text)
                 .lines()
                 .filter(line -> !line.startsWith("#") && !line.isBlank())
@@ -73,7 +73,7 @@ final class DockerIgnoreRules {
     }
 
     /** @param path relative to the context */
-    boolean isExcluded(String path) {
+    public boolean isExcluded(String path) {
         boolean excluded = false;
         for (Rule rule : rules) {
             if (rule.excludes() != excluded && rule.pattern().matcher(path).matches()) {
@@ -84,7 +84,7 @@ final class DockerIgnoreRules {
     }
 
     /** Whether there are no {@code !} rules, so that an excluded directory can be skipped entirely. */
-    boolean hasNoExceptions() {
+    public boolean hasNoExceptions() {
         return rules.stream().allMatch(Rule::excludes);
     }
 }

@@ -1,4 +1,4 @@
-package org.skep.runtime.docker.container;
+package org.skep.archives;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,19 +14,17 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
-import org.skep.runtime.docker.client.HostTarWriter;
-import org.skep.runtime.docker.client.TarStream;
 
 /**
  * Copies a host file or directory into or out of a container as a tar archive. Modes and links are preserved; owners
  * are not.
  */
-record HostFileCopier(Path hostPath) {
+public record HostFileCopier(Path hostPath) {
 
     private static final int MODE_MASK = 0777;
 
     /** @param rootName the top-level name in the archive; empty to pack only the directory's content */
-    InputStream pack(String rootName) throws IOException {
+    public InputStream pack(String rootName) throws IOException {
         return TarStream.of(out -> write(rootName, out));
     }
 
@@ -64,7 +62,7 @@ record HostFileCopier(Path hostPath) {
      *
      * @param from an archive of one file or directory
      */
-    void unpack(InputStream from) throws IOException {
+    public void unpack(InputStream from) throws IOException {
         TarArchiveInputStream archive = new TarArchiveInputStream(from, StandardCharsets.UTF_8.name());
         Path root = null;
         for (TarArchiveEntry entry = archive.getNextEntry(); entry != null; entry = archive.getNextEntry()) {
