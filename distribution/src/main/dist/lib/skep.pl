@@ -1,5 +1,5 @@
 # The fast client for skepd: sends a command over the local socket and prints the output. The package org.skep.shell.frames
-# implements the server and documents the frame types. Help, errors and unusual cases fall back to the Java client.
+# implements the server and documents the frame types. Help, errors, remote hosts and unusual cases fall back to the Java client.
 # Loading a module would take longer than everything else, so a few Linux constants are hard-coded.
 use strict;
 use warnings;
@@ -29,6 +29,7 @@ while (@command && $command[0] =~ /^-./s) {
     }
 }
 java() if grep { $_ eq '' } values %value;
+java() if length $ENV{SKEP_HOST} && !defined $value{'--state-dir'};
 
 my $state = $value{'--state-dir'} // ($ENV{SKEP_STATE_DIR} || configured_state_dir());
 

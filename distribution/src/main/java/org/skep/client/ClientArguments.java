@@ -4,12 +4,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.skep.shell.line.ShellLine;
 
 /**
  * The command line of {@code skep}. The client's flags come first, and the first other argument starts the command.
  *
+ * @param hosts the values of {@code -H}
  * @param file a batch file, or {@code -} for standard input
  * @param batchFlags the flags for {@code source}
  * @param words the command's arguments; empty for the interactive shell or a batch
@@ -18,16 +20,23 @@ record ClientArguments(
         boolean help,
         boolean version,
         Optional<Path> stateDir,
+        List<String> hosts,
+        Optional<Path> sshConfig,
+        List<Path> allowedPaths,
         Optional<String> file,
         List<String> batchFlags,
         List<String> words) {
 
     static final String USAGE = """
-            Usage: skep [--state-dir DIR] [COMMAND...]
-                   skep [--state-dir DIR] [BATCH-OPTIONS] -f FILE
-                   skep [--state-dir DIR] [BATCH-OPTIONS] < FILE
-            Connects to skepd on this host to open a shell, or to run a command or a batch of commands.
-                  --state-dir=DIR   The daemon's state directory
+            Usage: skep [-H HOST | --state-dir DIR] [COMMAND...]
+                   skep [-H HOST | --state-dir DIR] [BATCH-OPTIONS] -f FILE
+                   skep [-H HOST | --state-dir DIR] [BATCH-OPTIONS] < FILE
+            Connects to skepd to open a shell, or to run a command or a batch of commands.
+              -H, --host=HOST       A remote node, as ssh://[USER@]HOST[:PORT]; repeat it, or use commas,
+                                      for the first manager that responds (default: $SKEP_HOST)
+              -F, --ssh-config=FILE Use this file instead of ~/.ssh/config (default: $SKEP_SSH_CONFIG)
+                  --allow-path=PATH Let a remote node use this file or directory too (repeatable)
+                  --state-dir=DIR   The state directory of the daemon on this host
                                       (default: $SKEP_STATE_DIR, or skepd's default)
               -f, --file=FILE       Run the commands in a file, '-' for standard input
               -e, --echo            Print each command of a batch before it runs
@@ -49,6 +58,9 @@ record ClientArguments(
         boolean version = false;
         List<String> batchFlags = new ArrayList<>();
         Optional<Path> stateDir = Optional.empty();
+        List<String> hosts = new ArrayList<>();
+        Optional<Path> sshConfig = Optional.empty();
+        List<Path> allowedPaths = new ArrayList<>();
         Optional<String> file = Optional.empty();
         while (reader.atFlag()) {
             String flag = reader.flag();
@@ -58,6 +70,9 @@ record ClientArguments(
                 case "--keep-going", "-e", "--echo", "--check" -> batchFlags.add(flag);
                 case "--var", "--var-file" -> batchFlags.add(flag + "=" + reader.value(flag));
                 case "--state-dir" -> stateDir = Optional.of(Path.of(reader.value(flag)));
+                case "-H", "--host" -> hosts.add(reader.value(flag));
+                case "-F", "--ssh-config" -> sshConfig = Optional.of(Path.of(reader.value(flag)));
+                case "--allow-path" -> allowedPaths.add(Path.of(reader.value(flag)));
                 case "-f", "--file" -> file = Optional.of(reader.value(flag));
                 default -> throw ClientException.usage("unknown flag '" + flag + "'");
             }
@@ -67,7 +82,10 @@ record ClientArguments(
             throw ClientException.usage(
                     "-f cannot be combined with a command: unexpected argument '" + words.get(0) + "'");
         }
-        return new ClientArguments(help, version, stateDir, file, batchFlags, words);
+        if (stateDir.isPresent() && !hosts.isEmpty()) {
+            throw ClientException.usage("-H cannot be combined with --state-dir, which selects a daemon on this host");
+        }
+        return new ClientArguments(help, version, stateDir, hosts, sshConfig, allowedPaths, file, batchFlags, words);
     }
 
     /** Rejects the flags that would be ignored with harm if there is no batch. */
@@ -75,6 +93,19 @@ record ClientArguments(
         if (batchFlags.stream().anyMatch(flag -> flag.equals("--check") || flag.startsWith("--var"))) {
             throw ClientException.usage("--check and --var apply only to a batch: add -f FILE");
         }
+    }
+
+    /** Returns the remote hosts, separated by commas, or empty for the daemon on this host. */
+    Optional<String> remoteHosts(Map<String, String> environment) {
+        if (!hosts.isEmpty() || stateDir.isPresent()) {
+            return Optional.of(String.join(",", hosts)).filter(text -> !text.isEmpty());
+        }
+        Optional<String> host =
+                Optional.ofNullable(environment.get("SKEP_HOST")).filter(text -> !text.isEmpty());
+        if (host.isPresent() && !environment.getOrDefault("SKEP_STATE_DIR", "").isEmpty()) {
+            throw ClientException.usage("SKEP_HOST and SKEP_STATE_DIR select different daemons: unset one of them");
+        }
+        return host;
     }
 
     /** Returns the command in the shell's syntax. */
@@ -122,9 +153,9 @@ record ClientArguments(
                 inlineValue = arg.substring(equals + 1);
                 return arg.substring(0, equals);
             }
-            if (arg.startsWith("-f") && arg.length() > 2) {
-                inlineValue = arg.substring(2);
-                return "-f";
+            if (arg.matches("(?s)-[fFH].+")) {
+                inlineValue = arg.substring(2).replaceFirst("^=", "");
+                return arg.substring(0, 2);
             }
             return arg;
         }

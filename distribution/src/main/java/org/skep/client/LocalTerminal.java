@@ -23,9 +23,15 @@ final class LocalTerminal {
 
     private LocalTerminal() {}
 
-    /** Returns the terminal if the start script found one on standard input, output and error. */
+    /**
+     * Returns the terminal if the start script found one on standard input, output and error. The script for Windows
+     * cannot check that, and leaves the property unset.
+     */
     static Optional<LocalTerminal> detect() {
-        return Boolean.getBoolean("skep.terminal") ? Optional.of(new LocalTerminal()) : Optional.empty();
+        String found = System.getProperty("skep.terminal");
+        return (found == null ? System.console() != null : found.equals("true"))
+                ? Optional.of(new LocalTerminal())
+                : Optional.empty();
     }
 
     String type() {

@@ -5,11 +5,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import org.skep.client.remote.RemoteCommand;
+import org.skep.client.ssh.SshConfig;
+import org.skep.client.ssh.UserAccount;
+import org.skep.client.terminal.UserTerminal;
 import org.skep.launcher.StateLocation;
 import org.skep.shell.line.ShellLine;
 
-/** The entry point of {@code skep}, the client for the daemon on this host. */
+/** The entry point of {@code skep}, the client for the daemon on this host or on another host. */
 public final class Skep {
 
     private Skep() {}
@@ -43,6 +48,13 @@ public final class Skep {
                 && (terminal.isPresent() || !arguments.words().isEmpty())) {
             arguments.requireNoBatchFlags();
         }
+        Optional<String> hosts = arguments.remoteHosts(System.getenv());
+        if (hosts.isPresent()) {
+            return runRemotely(hosts.get(), arguments, terminal.isPresent());
+        }
+        if (UserAccount.current().isWindows()) {
+            throw ClientException.usage("skepd does not run on Windows: select a node with -H or SKEP_HOST");
+        }
         DaemonConnection connection = new DaemonConnection(stateDir(arguments));
         if (arguments.file().isPresent()) {
             return connection.run(
@@ -56,6 +68,28 @@ public final class Skep {
         return terminal.isPresent()
                 ? connection.runShell(input(terminal), terminal.get())
                 : connection.run(arguments.batchCommand(), System.in, Optional.empty());
+    }
+
+    private static int runRemotely(String hosts, ClientArguments arguments, boolean hasScreen) {
+        Optional<Path> sshConfig = arguments
+                .sshConfig()
+                .or(() -> Optional.ofNullable(System.getenv("SKEP_SSH_CONFIG"))
+                        .filter(name -> !name.isEmpty())
+                        .map(Path::of));
+        UserTerminal terminal = new UserTerminal(hasScreen || Boolean.getBoolean("skep.prompts"), hasScreen);
+        RemoteCommand command = new RemoteCommand(
+                hosts, new SshConfig(UserAccount.current(), sshConfig), arguments.allowedPaths(), terminal);
+        try {
+            return arguments.file().isPresent() || arguments.words().isEmpty() && !hasScreen
+                    ? command.run(
+                            List.of(arguments.batchCommand()),
+                            Optional.of(open(arguments.file().orElse("-"))))
+                    : command.run(arguments.words(), Optional.empty());
+        } catch (IllegalArgumentException e) {
+            throw ClientException.usage(e.getMessage());
+        } catch (IOException | InterruptedException e) {
+            throw ClientException.failed(e.getMessage(), e);
+        }
     }
 
     private static InputStream input(Optional<LocalTerminal> terminal) {

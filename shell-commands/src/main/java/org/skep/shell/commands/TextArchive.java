@@ -13,7 +13,7 @@ public final class TextArchive {
 
     private TextArchive() {}
 
-    /** @param files the contents by path */
+    /** @param files the contents by path; a path that ends with a slash is a directory */
     public static byte[] of(Map<String, String> files) {
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
         try (TarArchiveOutputStream tar = new TarArchiveOutputStream(archive, StandardCharsets.UTF_8.name())) {
@@ -21,7 +21,7 @@ public final class TextArchive {
             for (Map.Entry<String, String> file : files.entrySet()) {
                 byte[] content = file.getValue().getBytes(StandardCharsets.UTF_8);
                 TarArchiveEntry entry = new TarArchiveEntry(file.getKey());
-                entry.setMode(0600);
+                entry.setMode(entry.isDirectory() ? 0700 : 0600);
                 entry.setSize(content.length);
                 tar.putArchiveEntry(entry);
                 tar.write(content);

@@ -25,6 +25,7 @@ final class BuildPlanner {
 
     private final Map<String, Service> services;
     private final BuildHost host;
+    private final BuildContexts files;
     private final NodeImages engine;
     private final BuildOverrides overrides;
 
@@ -38,9 +39,15 @@ final class BuildPlanner {
     private record Definition(Build build, String platform) {}
 
     /** @param services all services of the project, by key */
-    BuildPlanner(Map<String, Service> services, BuildHost host, NodeImages engine, BuildOverrides overrides) {
+    BuildPlanner(
+            Map<String, Service> services,
+            BuildHost host,
+            BuildContexts files,
+            NodeImages engine,
+            BuildOverrides overrides) {
         this.services = services;
         this.host = host;
+        this.files = files;
         this.engine = engine;
         this.overrides = overrides;
     }
@@ -146,6 +153,7 @@ final class BuildPlanner {
     private ImageBuild toImageBuild(String key, List<String> tags, boolean pull) {
         Build build = section(key);
         host.check(key, build);
+        files.check(key, build);
         Map<String, String> args = new HashMap<>(build.args());
         args.putAll(overrides.args());
         Map<String, String> contexts = new HashMap<>(build.contexts());
@@ -155,8 +163,8 @@ final class BuildPlanner {
                 .forEach((id, secret) -> secrets.put(id, content(key, secret).toByteArray()));
         return new ImageBuild(
                 tags,
-                build.remote() ? build.context() : host.locateContext(key, build.context()),
-                build.dockerfile(),
+                build.remote() ? build.context() : files.locateContext(key, build.context()),
+                files.locateDockerfile(key, build),
                 build.inline(),
                 build.target(),
                 args,
@@ -179,7 +187,7 @@ final class BuildPlanner {
 
     private String additionalContext(String key, String context) {
         if (!context.startsWith(Build.SERVICE_CONTEXT)) {
-            return Build.isDirectory(context) ? host.locateContext(key, context) : context;
+            return Build.isDirectory(context) ? files.locateContext(key, context) : context;
         }
         String other = context.substring(Build.SERVICE_CONTEXT.length());
         if (!isBuilt(other)) {
@@ -204,7 +212,7 @@ final class BuildPlanner {
         return builtServices()
                 .flatMap(key -> section(key).secrets().values().stream())
                 .filter(secret -> !secret.file().isEmpty())
-                .flatMap(secret -> host.locateSecret(secret.file()).stream())
+                .flatMap(secret -> files.locateSecret(secret.file()).stream())
                 .collect(Collectors.toSet());
     }
 

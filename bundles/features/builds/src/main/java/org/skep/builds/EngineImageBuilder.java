@@ -22,6 +22,7 @@ import org.skep.compose.ExtractedProject;
 import org.skep.compose.Project;
 import org.skep.compose.Service;
 import org.skep.control.Control;
+import org.skep.shell.remote.RemoteClient;
 
 /** Builds the images of Compose projects and stacks in this node's Docker Engine. */
 @Component
@@ -49,8 +50,22 @@ public final class EngineImageBuilder implements ImageBuilder {
             Map<String, Service> services, Collection<String> selected, BuildOverrides overrides, Session session)
             throws InterruptedException {
         ProjectEngine engine = ProjectEngine.of(engines, control, session);
-        BuildHost host = new ComposeBuildHost(services, control.hostAccess(), session);
-        List<BuildStep> steps = new BuildPlanner(services, host, engine.images(), overrides).plan(selected);
+        BuildHost host = new ComposeBuildHost(services, control.hostAccess());
+        try (ExtractedProject archive = ExtractedProject.inMemory()) {
+            BuildContexts files = contexts(
+                    services,
+                    archive,
+                    session,
+                    "run \"skep compose build\" in the project's directory, or set \"image\"");
+            try {
+                run(new BuildPlanner(services, host, files, engine.images(), overrides).plan(selected), engine);
+            } catch (SkepException e) {
+                throw files.withProjectPaths(e);
+            }
+        }
+    }
+
+    private static void run(List<BuildStep> steps, ProjectEngine engine) throws InterruptedException {
         try (NodeImages.TagLock _ = BuildStep.lockTags(steps, engine)) {
             for (BuildStep step : steps) {
                 if (!step.build().pull()) {
@@ -59,6 +74,14 @@ public final class EngineImageBuilder implements ImageBuilder {
                 step.run(engine);
             }
         }
+    }
+
+    /** Downloads the contexts of a remote client into the archive. */
+    private static BuildContexts contexts(
+            Map<String, Service> services, ExtractedProject archive, Session session, String hint) {
+        RemoteClient.of(session)
+                .ifPresent(client -> new ContextDownloader(client).download(services.values(), archive));
+        return new BuildContexts(archive, session, hint);
     }
 
     @Override
@@ -80,10 +103,17 @@ public final class EngineImageBuilder implements ImageBuilder {
         StoredImages images = new StoredImages(control.images(), pushers.get(0), engine);
         EarlierBuilds earlierBuilds =
                 new EarlierBuilds(project.name(), control.nodes().get("self").getId(), builds.get(0), images, engine);
-        StackBuildHost host = new StackBuildHost(project, archive, session);
+        StackBuildHost host = new StackBuildHost(project);
         StackScope scope = control.scope();
-        return new StackImageBuilder(project, archive, engine, earlierBuilds, images, builds.get(0))
-                .buildAll(
-                        scope.isLimited() ? new LimitedBuildHost(host, control.hostAccess(), scope) : host, overrides);
+        String hint = "send the whole project with \"tar c .\"";
+        try (ExtractedProject downloaded = ExtractedProject.inMemory()) {
+            BuildContexts files = archive.isExtracted()
+                    ? new BuildContexts(archive, session, hint)
+                    : contexts(project.services(), downloaded, session, hint);
+            return new StackImageBuilder(project, files, engine, earlierBuilds, images, builds.get(0))
+                    .buildAll(
+                            scope.isLimited() ? new LimitedBuildHost(host, control.hostAccess(), scope) : host,
+                            overrides);
+        }
     }
 }

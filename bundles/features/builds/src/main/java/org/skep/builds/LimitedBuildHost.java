@@ -1,7 +1,6 @@
 package org.skep.builds;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
@@ -45,7 +44,6 @@ record LimitedBuildHost(StackBuildHost host, HostAccessGuard guard, StackScope s
             }
             guard.readImage(source);
         });
-        host.check(service, build);
     }
 
     private static boolean isCheckable(String context) {
@@ -70,15 +68,5 @@ record LimitedBuildHost(StackBuildHost host, HostAccessGuard guard, StackScope s
     @Override
     public boolean sharesProxyCredentials() {
         return false;
-    }
-
-    @Override
-    public String locateContext(String service, String directory) {
-        return host.locateContext(service, directory);
-    }
-
-    @Override
-    public Optional<String> locateSecret(String file) {
-        return host.locateSecret(file);
     }
 }

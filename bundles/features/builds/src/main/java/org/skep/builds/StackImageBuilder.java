@@ -14,17 +14,12 @@ import org.skep.command.support.feature.StoredBuild;
 import org.skep.command.support.feature.SwarmBuilds;
 import org.skep.command.support.stack.ProjectEngine;
 import org.skep.command.support.stack.StackImages;
-import org.skep.compose.ExtractedProject;
 import org.skep.compose.Project;
 
-/**
- * Builds the images of a stack on this node, and stores them in the swarm.
- *
- * @param archive holds the project's files, if the project came as an archive
- */
+/** Builds the images of a stack on this node, and stores them in the swarm. */
 record StackImageBuilder(
         Project project,
-        ExtractedProject archive,
+        BuildContexts files,
         ProjectEngine engine,
         EarlierBuilds earlierBuilds,
         StoredImages images,
@@ -34,8 +29,7 @@ record StackImageBuilder(
     Map<String, ResolvedImage> buildAll(BuildHost host, BuildOverrides overrides) throws InterruptedException {
         Map<String, ResolvedImage> stored = new LinkedHashMap<>();
         try {
-
-            List<BuildStep> steps = new BuildPlanner(project.services(), host, engine.images(), overrides)
+            List<BuildStep> steps = new BuildPlanner(project.services(), host, files, engine.images(), overrides)
                     .plan(project.services().keySet());
             if (steps.isEmpty()) {
                 engine.print("warning: --build has no effect, because no service has a build section");
@@ -46,12 +40,7 @@ record StackImageBuilder(
                 }
             }
         } catch (SkepException e) {
-            throw new SkepException(
-                    e.kind(),
-                    e.code(),
-                    archive.withProjectPaths(e.getMessage()),
-                    archive.withProjectPaths(e.hint()),
-                    e);
+            throw files.withProjectPaths(e);
         }
         stored.forEach(images::checkStillStored);
         return stored;
@@ -74,7 +63,7 @@ record StackImageBuilder(
             SwarmImageName name = StackImages.storedName(project, service);
             ResolvedImage image = images.store(name, Optional.ofNullable(digests.get(name.repository())));
             SwarmImageName pinned = SwarmImageName.parse(image.reference());
-            builds.publish(pinned, archive.commit().or(inputs::commit));
+            builds.publish(pinned, files.archive().commit().or(inputs::commit));
             digests.put(name.repository(), pinned.digest());
             stored.put(service, image);
         }

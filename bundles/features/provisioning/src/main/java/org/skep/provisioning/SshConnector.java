@@ -1,6 +1,5 @@
 package org.skep.provisioning;
 
-import org.skep.access.keys.SshAgentClient;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import org.apache.sshd.client.config.hosts.HostConfigEntryResolver;
 import org.apache.sshd.client.session.ClientSession;
 import org.apache.sshd.common.keyprovider.KeyIdentityProvider;
 import org.apache.sshd.core.CoreModuleProperties;
+import org.skep.access.keys.SshAgentClient;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 

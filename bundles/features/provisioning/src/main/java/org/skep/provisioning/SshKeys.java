@@ -1,6 +1,5 @@
 package org.skep.provisioning;
 
-import org.skep.access.keys.SshAgentClient;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -19,11 +18,13 @@ import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.apache.sshd.common.config.keys.PublicKeyEntryResolver;
 import org.apache.sshd.common.util.security.SecurityUtils;
 import org.skep.access.keys.JdkEd25519;
+import org.skep.access.keys.SshAgentClient;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.file.TextLines;
 import org.skep.command.support.feature.SshOptions;
+import org.skep.shell.remote.RemoteClient;
 
 /** Loads the user's private keys. */
 final class SshKeys {
@@ -38,6 +39,13 @@ final class SshKeys {
             throws InterruptedException {
         // Enable Ed25519 keys in the SSH library.
         JdkEd25519.install();
+        // The node logs in to the hosts. It cannot reach a remote client's agent, and must not take keys unasked.
+        if (options.identity().isEmpty() && RemoteClient.of(session).isPresent()) {
+            throw SkepException.user(
+                    "IDENTITY_REQUIRED",
+                    "cannot log in to other hosts with the SSH agent or the default keys of a remote client",
+                    "name a private key with --identity; the key is sent to the node, and is not stored");
+        }
         Optional<Path> agentSocket = options.identity().isEmpty()
                 ? session.environment("SSH_AUTH_SOCK")
                         .filter(path -> !path.isEmpty())

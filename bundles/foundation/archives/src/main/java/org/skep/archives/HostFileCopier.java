@@ -109,12 +109,14 @@ public record HostFileCopier(Path hostPath) {
             }
         } else if (entry.isSymbolicLink()) {
             Files.deleteIfExists(target);
-            Files.createSymbolicLink(target, Path.of(entry.getLinkName()));
+            Files.createSymbolicLink(target, target.getFileSystem().getPath(entry.getLinkName()));
             return;
         } else if (entry.isLink()) {
             String[] linkNameParts = entry.getLinkName().split("/", 2);
             Path linked = resolveInside(root, linkNameParts[linkNameParts.length - 1]);
-            if (Files.isRegularFile(linked, LinkOption.NOFOLLOW_LINKS)) {
+            // A symbolic link in the path could lead to any file of the host.
+            if (Files.isRegularFile(linked, LinkOption.NOFOLLOW_LINKS)
+                    && linked.toRealPath().startsWith(root.toRealPath())) {
                 Files.copy(linked, target, StandardCopyOption.REPLACE_EXISTING);
             }
             return;
@@ -124,6 +126,8 @@ public record HostFileCopier(Path hostPath) {
         } else {
             return;
         }
-        Files.setAttribute(target, "unix:mode", entry.getMode() & MODE_MASK);
+        if (HostTarWriter.hasModes(target)) {
+            Files.setAttribute(target, "unix:mode", entry.getMode() & MODE_MASK);
+        }
     }
 }

@@ -17,6 +17,13 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
  */
 public record HostTarWriter(TarArchiveOutputStream tar, int modeMask) {
 
+    /** Windows has no modes. As with Docker's client, each file is then executable. */
+    private static final int DEFAULT_MODE = 0755;
+
+    static boolean hasModes(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("unix");
+    }
+
     public static HostTarWriter to(OutputStream out, int modeMask) {
         TarArchiveOutputStream tar = new TarArchiveOutputStream(out, StandardCharsets.UTF_8.name());
         tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
@@ -40,10 +47,12 @@ public record HostTarWriter(TarArchiveOutputStream tar, int modeMask) {
         TarArchiveEntry entry;
         if (attributes.isSymbolicLink()) {
             entry = new TarArchiveEntry(name, TarConstants.LF_SYMLINK);
-            entry.setLinkName(Files.readSymbolicLink(path).toString());
+            entry.setLinkName(Files.readSymbolicLink(path)
+                    .toString()
+                    .replace(path.getFileSystem().getSeparator(), "/"));
         } else {
             entry = new TarArchiveEntry(attributes.isDirectory() ? name + "/" : name);
-            entry.setMode((int) Files.getAttribute(path, "unix:mode") & modeMask);
+            entry.setMode(hasModes(path) ? (int) Files.getAttribute(path, "unix:mode") & modeMask : DEFAULT_MODE);
             entry.setLastModifiedTime(attributes.lastModifiedTime());
             entry.setSize(attributes.isRegularFile() ? attributes.size() : 0);
         }

@@ -49,10 +49,16 @@ public final class ExtractedProject implements Sources, AutoCloseable {
     private final Path parent;
     private Optional<Path> root = Optional.empty();
     private Optional<String> commit = Optional.empty();
+    private boolean absolutePaths;
 
     /** @param parent a directory in memory, because a project can contain secrets; half its free space may be used */
     public ExtractedProject(Path parent) {
         this.parent = parent;
+    }
+
+    /** Uses the host's shared memory. */
+    public static ExtractedProject inMemory() {
+        return new ExtractedProject(Path.of("/dev/shm"));
     }
 
     public boolean isExtracted() {
@@ -108,6 +114,12 @@ public final class ExtractedProject implements Sources, AutoCloseable {
             throw new IOException("the archive contains an invalid path", e);
         }
         return this;
+    }
+
+    /** Extracts files of another machine. The paths of the project are then absolute paths of that machine. */
+    public void extractAbsolute(InputStream in) throws IOException {
+        absolutePaths = true;
+        extract(new BufferedInputStream(in));
     }
 
     /** Deletes the projects of crashed processes. Any user can write to the parent, so the owner must match. */
@@ -176,7 +188,7 @@ public final class ExtractedProject implements Sources, AutoCloseable {
      */
     public Path locate(String path) throws IOException {
         Path directory = root.orElseThrow();
-        Path file = inside(directory, path);
+        Path file = inside(directory, absolutePaths ? "./" + path : path);
         Path existing = file;
         while (!Files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {
             existing = existing.getParent();
@@ -195,7 +207,8 @@ public final class ExtractedProject implements Sources, AutoCloseable {
 
     /** Replaces the locations on this host in a message with the project's own paths. */
     public String withProjectPaths(String message) {
-        return root.map(directory -> message.replace(directory + "/", "").replace(directory.toString(), "."))
+        return root.map(directory -> message.replace(directory + "/", absolutePaths ? "/" : "")
+                        .replace(directory.toString(), "."))
                 .orElse(message);
     }
 

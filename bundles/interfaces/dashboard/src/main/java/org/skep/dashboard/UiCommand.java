@@ -1,5 +1,6 @@
 package org.skep.dashboard;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
@@ -17,10 +18,12 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.api.file.IoReasons;
 import org.skep.api.monitor.DashboardRoute;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.daemon.Endpoint;
+import org.skep.shell.remote.RemoteClient;
 import picocli.CommandLine.Command;
 
 /** The {@code ui} command, which prints a sign-in URL for the dashboard. */
@@ -47,6 +50,10 @@ public final class UiCommand implements ShellCommand {
     public Outcome run(Session session) {
         Login login = loginOf(session);
         InetSocketAddress address = listener.open();
+        Optional<RemoteClient> client = RemoteClient.of(session);
+        if (client.isPresent()) {
+            return url("http://127.0.0.1:" + forward(client.get(), address), sessions.createToken(login));
+        }
         Endpoint endpoint = new Endpoint(address.getAddress().getHostAddress(), address.getPort());
         String localUrl = "http://" + endpoint;
         Optional<String> routeUrl = Optional.ofNullable(route).flatMap(DashboardRoute::url);
@@ -59,8 +66,21 @@ public final class UiCommand implements ShellCommand {
                     .println("If your browser is on another computer, run this command there first: ssh -N -L "
                             + address.getPort() + ":" + endpoint + " HOST");
         }
-        // The token is in the URL fragment, so it never appears in the URL of a request.
-        return Outcome.text(routeUrl.orElse(localUrl) + "/#" + token.secret());
+        return url(routeUrl.orElse(localUrl), token);
+    }
+
+    /** The token is in the URL fragment, so it never appears in the URL of a request. */
+    private static Outcome url(String origin, DashboardSessionStore.Token token) {
+        return Outcome.text(origin + "/#" + token.secret());
+    }
+
+    private static int forward(RemoteClient client, InetSocketAddress address) {
+        try {
+            return client.forward(address);
+        } catch (IOException e) {
+            throw SkepException.external(
+                    "FORWARD_FAILED", "cannot open a port for the dashboard on the client: " + IoReasons.of(e), "", e);
+        }
     }
 
     private static Login loginOf(Session session) {

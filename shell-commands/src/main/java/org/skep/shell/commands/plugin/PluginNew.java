@@ -1,5 +1,6 @@
 package org.skep.shell.commands.plugin;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.skep.api.command.Validatable;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.shell.commands.TextArchive;
+import org.skep.shell.remote.RemoteClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -71,11 +73,43 @@ public final class PluginNew implements ShellCommand, Validatable {
                 Path.of(System.getProperty("skep.home", ".")).toAbsolutePath().normalize();
         Map<String, String> files = new ProjectTemplate(home, kind).render(name);
         if (tar) {
-            Map<String, String> entries = new TreeMap<>();
-            files.forEach((path, content) -> entries.put(name + "/" + path, content));
-            session.write("-", TextArchive.of(entries));
+            session.write("-", archive(files));
             return Outcome.done();
         }
+        String directory = RemoteClient.of(session)
+                .map(client -> writeOnClient(files, client))
+                .orElseGet(() -> writeOnHost(files, session));
+        return Outcome.text(
+                "Created " + directory + ". To build and install the plugin:",
+                "  mvn -q -f " + name + " package",
+                "  skep plugin install --name " + name + " " + name + "/target/org.example." + name + "-1.0.0.jar");
+    }
+
+    private byte[] archive(Map<String, String> files) {
+        Map<String, String> entries = new TreeMap<>();
+        files.forEach((path, content) -> {
+            entries.put(name + "/" + path, content);
+            for (Path parent = Path.of(name, path).getParent(); parent != null; parent = parent.getParent()) {
+                entries.put(parent + "/", "");
+            }
+        });
+        return TextArchive.of(entries);
+    }
+
+    private String writeOnClient(Map<String, String> files, RemoteClient client) {
+        String directory = client.describe(name);
+        try {
+            if (client.exists(name)) {
+                throw ProjectWriter.exists(directory);
+            }
+            client.unpack(name, out -> out.write(archive(files)));
+            return directory;
+        } catch (IOException e) {
+            throw ProjectWriter.unwritable(directory, e, "");
+        }
+    }
+
+    private String writeOnHost(Map<String, String> files, Session session) {
         String alternative = "send \"plugin new " + kind + " " + name + " --tar\", and pipe the output to \"tar x\"";
         Path directory = session.environment("SKEP_PWD")
                 .map(Path::of)
@@ -86,10 +120,7 @@ public final class PluginNew implements ShellCommand, Validatable {
                         alternative))
                 .resolve(name);
         new ProjectWriter(directory).write(files, alternative);
-        return Outcome.text(
-                "Created " + directory + ". To build and install the plugin:",
-                "  mvn -q -f " + name + " package",
-                "  skep plugin install --name " + name + " " + name + "/target/org.example." + name + "-1.0.0.jar");
+        return directory.toString();
     }
 
     /** Completion candidates. */

@@ -23,9 +23,9 @@ record ProjectWriter(Path directory) {
         try {
             Files.createDirectory(directory);
         } catch (FileAlreadyExistsException e) {
-            throw SkepException.user("FILE_EXISTS", directory + " already exists", "choose another name, or remove it");
+            throw exists(directory.toString());
         } catch (IOException e) {
-            throw unwritable(e, alternative);
+            throw unwritable(directory.toString(), e, alternative);
         }
         try {
             for (Map.Entry<String, String> file : files.entrySet()) {
@@ -40,7 +40,7 @@ record ProjectWriter(Path directory) {
             } catch (IOException second) {
                 e.addSuppressed(second);
             }
-            throw unwritable(e, alternative);
+            throw unwritable(directory.toString(), e, alternative);
         }
     }
 
@@ -61,7 +61,11 @@ record ProjectWriter(Path directory) {
         }
     }
 
-    private SkepException unwritable(IOException cause, String hint) {
+    static SkepException exists(String directory) {
+        return SkepException.user("FILE_EXISTS", directory + " already exists", "choose another name, or remove it");
+    }
+
+    static SkepException unwritable(String directory, IOException cause, String hint) {
         return SkepException.user("FILE_UNWRITABLE", "cannot write " + directory + ": " + IoReasons.of(cause), hint);
     }
 }

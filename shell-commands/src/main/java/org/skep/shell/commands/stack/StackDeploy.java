@@ -1,6 +1,5 @@
 package org.skep.shell.commands.stack;
 
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -65,9 +64,6 @@ import picocli.CommandLine.Spec;
 @StackScoped
 @Command(name = "deploy", description = "Deploy a new stack or update an existing stack")
 public final class StackDeploy implements ShellCommand, DynamicFlags, Validatable {
-
-    /** A file system in memory, so that the secrets in a project archive are not written to disk. */
-    private static final Path BUILD_DIRECTORY = Path.of("/dev/shm");
 
     private static final String BUILD_OPERATION = "stack deploy --build";
 
@@ -198,7 +194,7 @@ public final class StackDeploy implements ShellCommand, DynamicFlags, Validatabl
         List<StackChange> changes;
         boolean rollsBack;
         DataNotice data;
-        try (ExtractedProject archive = new ExtractedProject(BUILD_DIRECTORY)) {
+        try (ExtractedProject archive = ExtractedProject.inMemory()) {
             ArchiveReader archiveReader = build || buildIfNeeded ? archive::extract : ArchivedFiles::read;
             Project loadedProject = fileOptions.read(session, stack, directory, serviceOptions.all(), archiveReader);
             Optional<Outcome> failure = ProjectProblems.report(loadedProject.problems(), session)

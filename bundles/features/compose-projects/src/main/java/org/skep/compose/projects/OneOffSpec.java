@@ -19,6 +19,7 @@ import org.skep.protocol.PortConfig;
 import org.skep.protocol.RestartPolicy;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.value.ShellWords;
+import org.skep.shell.remote.RemoteClient;
 import org.skep.template.task.TaskTemplates;
 
 /**
@@ -128,7 +129,7 @@ public record OneOffSpec(
             throw ValueErrors.invalid(text, "a mount", "use ./data:/data, or ./data:/data:ro");
         }
         Mount.Builder mount = Mount.newBuilder().setTarget(parts[1]).setReadonly(readOnly);
-        String source = parts[0];
+        String source = RemoteClient.posixName(session, parts[0]);
         if (source.startsWith("/") || source.startsWith(".")) {
             Optional<String> workingDirectory = session.environment("SKEP_PWD");
             if (workingDirectory.isEmpty() && !source.startsWith("/")) {

@@ -4,6 +4,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.ByteChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.security.PublicKey;
@@ -29,11 +30,16 @@ public final class SshAgentClient extends AbstractAgentProxy {
 
     private static final int MAX_RESPONSE_SIZE = 256 << 10;
 
-    private final SocketChannel socket;
+    private final ByteChannel socket;
 
-    private SshAgentClient(Path path) throws IOException {
+    /** @param socket a Unix socket, or a named pipe of Windows */
+    public SshAgentClient(ByteChannel socket) {
         super(null);
-        socket = SocketChannel.open(UnixDomainSocketAddress.of(path));
+        this.socket = socket;
+    }
+
+    public SshAgentClient(Path path) throws IOException {
+        this(SocketChannel.open(UnixDomainSocketAddress.of(path)));
     }
 
     /** Returns whether an agent listens on the socket and has at least one key. */

@@ -123,7 +123,7 @@ final class SourceBuiltin implements Builtin {
         variableFiles.forEach(name -> all.addAll(
                 VariableFile.parse(name, session.readHidden(name, EnvFile.MAX_SIZE), session.environment())));
         all.addAll(assignments);
-        return Variables.parse(all, session.environment());
+        return Variables.parse(all, session::environment);
     }
 
     private interface CommandHandler {

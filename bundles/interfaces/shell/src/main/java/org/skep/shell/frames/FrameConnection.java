@@ -3,7 +3,7 @@ package org.skep.shell.frames;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.channels.AsynchronousCloseException;
-import java.nio.channels.SocketChannel;
+import java.nio.channels.ByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.skep.api.util.Threads;
@@ -12,27 +12,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client connection on the local socket, from the request to the exit status. One thread reads frames, one writes
+ * A connection of the {@code skep} client, from the request to the exit status. One thread reads frames, one writes
  * them, and one runs the command.
  */
 public final class FrameConnection implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(FrameConnection.class);
 
-    /** Linux limits a program's arguments and environment to 6 MiB. */
-    private static final int MAX_REQUEST_SIZE = 8 << 20;
-
-    private static final int MAX_FRAME_SIZE = 64 << 10;
-
-    private final SocketChannel channel;
+    private final ByteChannel channel;
+    private final int maxRequestSize;
     private final SessionFactory sessionFactory;
     private final FrameSender sender;
     private final OnDemandStdin in;
     private volatile Thread worker;
 
     /** @param sessionFactory creates the session for a request */
-    public FrameConnection(SocketChannel channel, SessionFactory sessionFactory) {
+    public FrameConnection(ByteChannel channel, int maxRequestSize, SessionFactory sessionFactory) {
         this.channel = channel;
+        this.maxRequestSize = maxRequestSize;
         this.sessionFactory = sessionFactory;
         sender = new FrameSender(channel);
         in = new OnDemandStdin(sender);
@@ -60,7 +57,7 @@ public final class FrameConnection implements Runnable {
 
     private void serve() {
         try (channel) {
-            Frames.Frame first = Frames.read(channel, MAX_REQUEST_SIZE);
+            Frames.Frame first = Frames.read(channel, maxRequestSize);
             if (first.kind() != Frames.REQUEST) {
                 throw new IOException("unexpected first frame '" + first.kind() + "'");
             }
@@ -71,28 +68,30 @@ public final class FrameConnection implements Runnable {
             try {
                 readFrames(session);
             } finally {
-                session.requestExit();
+                session.disconnect();
                 sender.close();
                 in.disconnect();
                 worker.interrupt();
             }
         } catch (EOFException | AsynchronousCloseException e) {
-            LOG.trace("local client disconnected");
+            LOG.trace("a client disconnected");
         } catch (IOException | IllegalArgumentException e) {
-            LOG.debug("rejected a client of the local socket", e);
+            LOG.debug("rejected a client", e);
         }
     }
 
     private void readFrames(FrameSession session) throws IOException {
         while (true) {
-            Frames.Frame frame = Frames.read(channel, MAX_FRAME_SIZE);
+            Frames.Frame frame = Frames.read(channel, Frames.MAX_SIZE);
             switch (frame.kind()) {
                 case Frames.INPUT -> in.onInput(frame.content());
+                case Frames.CALL -> session.onReply(frame.content());
+                case Frames.VARIABLE -> session.onVariable(new String(frame.content(), StandardCharsets.UTF_8));
                 case Frames.SIGNAL -> session.interrupt();
                 case Frames.WINDOW ->
                     session.resize(
                             ClientRequest.WindowSize.parse(new String(frame.content(), StandardCharsets.US_ASCII)));
-                default -> LOG.debug("ignoring unknown frame '{}' from a local client", frame.kind());
+                default -> LOG.debug("ignoring unknown frame '{}' from a client", frame.kind());
             }
         }
     }
@@ -102,7 +101,7 @@ public final class FrameConnection implements Runnable {
         try {
             status = session.run();
         } catch (IOException | RuntimeException | LinkageError e) {
-            LOG.error("a client of the local socket failed", e);
+            LOG.error("a client's session failed", e);
         }
         // Clear the interrupt flag, so that a late Ctrl-C does not prevent sending the exit status.
         Thread.interrupted();
@@ -119,7 +118,7 @@ public final class FrameConnection implements Runnable {
         try {
             channel.close();
         } catch (IOException e) {
-            LOG.debug("cannot close a local connection", e);
+            LOG.debug("cannot close a client connection", e);
         }
     }
 

@@ -11,7 +11,7 @@ import org.skep.shell.line.LineInput;
 import org.skep.shell.session.PromptReader;
 
 /**
- * Reads answers to prompts from the terminal of a local client. The kernel's line discipline handles echo and line
+ * Reads answers to prompts from the terminal of a client. The kernel's line discipline handles echo and line
  * editing.
  */
 record FramePromptReader(FrameSender sender, InputStream in, PrintStream err) implements PromptReader {

@@ -5,7 +5,7 @@ import org.skep.api.command.Session;
 import org.skep.shell.channel.RemoteTerminal;
 
 /**
- * The terminal of a local client that runs one command. The client's kernel provides the line discipline, and the
+ * The terminal of a client that runs one command. The client's kernel provides the line discipline, and the
  * client switches the mode on request.
  */
 final class FrameScreen implements Session.Screen {

@@ -37,7 +37,10 @@ public final class FrameSender implements Runnable {
 
     /** Queues a control frame without blocking. The frame is dropped if the client has disconnected. */
     void send(char kind, String text) {
-        byte[] content = text.getBytes(StandardCharsets.US_ASCII);
+        send(kind, text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    void send(char kind, byte[] content) {
         lock.lock();
         try {
             enqueue(new PendingFrame(kind, new ByteArrayOutputStream()), content, 0, content.length);
@@ -46,7 +49,7 @@ public final class FrameSender implements Runnable {
         }
     }
 
-    /** Queues output. Blocks while the queue is full. */
+    /** Queues at most {@link #MAX_QUEUED_BYTES} of output. Blocks while the queue is full. */
     private void queueOutput(char kind, byte[] content, int offset, int length) throws IOException {
         lock.lock();
         try {
@@ -156,7 +159,9 @@ public final class FrameSender implements Runnable {
 
             @Override
             public void write(byte[] bytes, int offset, int length) throws IOException {
-                queueOutput(kind, bytes, offset, length);
+                for (int done = 0; done < length; done += MAX_QUEUED_BYTES) {
+                    queueOutput(kind, bytes, offset + done, Math.min(MAX_QUEUED_BYTES, length - done));
+                }
             }
         };
     }

@@ -3,6 +3,8 @@ package org.skep.shell.frames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.net.InetSocketAddress;
+import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -15,18 +17,22 @@ import org.skep.api.command.StillRunning;
 import org.skep.shell.channel.ClientEnvironment;
 import org.skep.shell.channel.RemoteTerminal;
 import org.skep.shell.line.ShellLine;
+import org.skep.shell.remote.CallChannel;
+import org.skep.shell.remote.ClientPaths;
+import org.skep.shell.remote.RemoteClient;
 import org.skep.shell.repl.Repl;
 import org.skep.shell.repl.TerminalPromptReader;
 import org.skep.shell.run.Shell;
+import org.skep.shell.session.RemoteEnvironment;
 import org.skep.shell.session.SessionIdentity;
 import org.skep.shell.session.ShellSession;
 
-/** Runs a command or the interactive shell for a local client, and forwards the client's signals and window size. */
+/** Runs a command or the interactive shell for the {@code skep} client, and forwards the client's signals and window size. */
 public final class FrameSession {
 
     private final Shell shell;
     private final Audit audit;
-    private final Path historyDirectory;
+    private final Path historyFile;
     private final SessionIdentity identity;
     private final ClientRequest request;
     private final Map<String, String> variables;
@@ -34,6 +40,8 @@ public final class FrameSession {
     private final OnDemandStdin in;
     private final PrintStream out;
     private final PrintStream err;
+    private final CallChannel calls;
+    private Optional<RemoteEnvironment> remote = Optional.empty();
 
     /** Handles Ctrl-C. Set when a single command starts. */
     private volatile Runnable interrupt = () -> {};
@@ -44,23 +52,51 @@ public final class FrameSession {
     public FrameSession(
             Shell shell,
             Audit audit,
-            Path historyDirectory,
+            Path historyFile,
             SessionIdentity identity,
             ClientRequest request,
             FrameSender sender,
             OnDemandStdin in) {
         this.shell = shell;
         this.audit = audit;
-        this.historyDirectory = historyDirectory;
+        this.historyFile = historyFile;
         this.identity = identity;
         this.request = request;
         this.sender = sender;
         this.in = in;
+        calls = new CallChannel(call -> sender.send(Frames.CALL, call));
         variables = ClientEnvironment.of(request.variables());
-        // The client is on this host, so default to this host's time zone.
+        // A remote client always sends its time zone.
         variables.putIfAbsent("SKEP_TZ", ZoneId.systemDefault().getId());
         out = new PrintStream(sender.stream(Frames.OUTPUT), true, StandardCharsets.UTF_8);
         err = new PrintStream(sender.stream(Frames.ERRORS), true, StandardCharsets.UTF_8);
+    }
+
+    /**
+     * Makes file arguments name the client's files, instead of the files of this host.
+     *
+     * @param permitForwarding lets the client's SSH connection reach an address
+     */
+    public FrameSession asRemote(Consumer<InetSocketAddress> permitForwarding) {
+        RemoteClient client = new RemoteClient(
+                calls,
+                new ClientPaths(variables.containsKey(ClientRequest.WINDOWS_VARIABLE)),
+                variables.getOrDefault("SKEP_PWD", "/"),
+                permitForwarding);
+        remote = Optional.of(new RemoteEnvironment(client, request.withheld()));
+        return this;
+    }
+
+    void onReply(byte[] reply) throws ProtocolException {
+        calls.onReply(reply);
+    }
+
+    void onVariable(String assignment) {
+        String[] parts = assignment.split("=", 2);
+        if (parts.length == 2) {
+            remote.ifPresent(environment ->
+                    ClientEnvironment.of(Map.of(parts[0], parts[1])).forEach(environment::add));
+        }
     }
 
     void interrupt() {
@@ -72,7 +108,8 @@ public final class FrameSession {
     }
 
     /** Ends the session, so that no further command runs. */
-    void requestExit() {
+    void disconnect() {
+        calls.close();
         session.ifPresent(ShellSession::requestExit);
     }
 
@@ -108,29 +145,24 @@ public final class FrameSession {
 
     private int runInteractive() throws IOException {
         sender.send(Frames.TERMINAL, "raw");
-        try (RemoteTerminal remote = RemoteTerminal.open(variables, in, sender.stream(Frames.OUTPUT))) {
-            Terminal terminal = remote.terminal();
+        try (RemoteTerminal client = RemoteTerminal.open(variables, in, sender.stream(Frames.OUTPUT))) {
+            Terminal terminal = client.terminal();
             resize = window -> {
-                remote.resize(window.columns(), window.rows());
+                client.resize(window.columns(), window.rows());
                 terminal.raise(Terminal.Signal.WINCH);
             };
-            request.window().ifPresent(window -> remote.resize(window.columns(), window.rows()));
+            request.window().ifPresent(window -> client.resize(window.columns(), window.rows()));
             PrintStream screen = new PrintStream(terminal.output(), true, StandardCharsets.UTF_8);
             ShellSession shellSession = setCurrentSession(new ShellSession(
-                    identity, audit, variables, InputStream.nullInputStream(), screen, screen, Optional.of(remote)));
+                    identity, audit, variables, InputStream.nullInputStream(), screen, screen, Optional.of(client)));
             shellSession.setPromptReader(new TerminalPromptReader(terminal));
-            new Repl(
-                            shell,
-                            text -> runWithBusyStatus(text, shellSession),
-                            terminal,
-                            shellSession,
-                            historyDirectory.resolve(identity.user()))
-                    .run();
+            new Repl(shell, text -> runWithBusyStatus(text, shellSession), terminal, shellSession, historyFile).run();
             return 0;
         }
     }
 
     private ShellSession setCurrentSession(ShellSession opened) {
+        remote.ifPresent(opened::setRemote);
         session = Optional.of(opened);
         return opened;
     }

@@ -5,9 +5,10 @@ import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
+import org.skep.shell.remote.ClientCall;
 
 /**
- * The frame format of the local socket, in both directions: a type letter, a four-byte length and the content.
+ * The frame format of the local socket and of {@code skep -H}, in both directions: a type letter, a four-byte length and the content.
  *
  * <p>The client starts with {@link #REQUEST}. After that, the client sends one {@link #INPUT} frame each time the
  * server requests input. A command that reads nothing therefore leaves standard input to the calling script, and a
@@ -43,6 +44,20 @@ public final class Frames {
 
     /** To the client: the exit status. */
     public static final char EXIT = 'x';
+
+    /** To a remote client, as the first frame: {@link #MANAGER} if the node is a manager, and otherwise empty. */
+    public static final char HELLO = 'h';
+
+    /** To a remote client: a {@link ClientCall}. From the client: the reply. */
+    public static final char CALL = 'c';
+
+    /** From a remote client: {@code NAME=VALUE}, for a variable that the request has only named. */
+    public static final char VARIABLE = 'v';
+
+    public static final String MANAGER = "manager";
+
+    /** The largest content of any frame except a local client's request. */
+    public static final int MAX_SIZE = ClientCall.CHUNK_SIZE + 64;
 
     private static final int HEADER_SIZE = 5;
 

@@ -3,6 +3,8 @@ package org.skep.shell.line;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,7 +26,7 @@ public record Variables(Map<String, String> values, boolean enabled) {
     }
 
     /** Parses {@code NAME[=VALUE]} arguments. The last value of a name applies. */
-    public static Variables parse(List<String> assignments, Map<String, String> environment) {
+    public static Variables parse(List<String> assignments, Function<String, Optional<String>> environment) {
         Map<String, String> values = new HashMap<>();
         for (String assignment : assignments) {
             String[] parts = assignment.split("=", 2);
@@ -34,7 +36,8 @@ public record Variables(Map<String, String> values, boolean enabled) {
                         "--var requires NAME or NAME=VALUE",
                         "a name has letters, digits and '_', and starts with no digit");
             }
-            String value = parts.length == 2 ? parts[1] : environment.get(parts[0]);
+            String value =
+                    parts.length == 2 ? parts[1] : environment.apply(parts[0]).orElse(null);
             if (value == null) {
                 throw ShellLine.syntaxError(
                         "--var: " + parts[0] + " is not set in the client's environment",

@@ -1,7 +1,5 @@
 package org.skep.shell.local;
 
-import org.skep.shell.frames.FrameSession;
-import org.skep.shell.frames.FrameConnection;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -31,6 +29,8 @@ import org.skep.access.users.Login;
 import org.skep.api.command.Role;
 import org.skep.api.file.IoReasons;
 import org.skep.api.node.NodeConfig;
+import org.skep.shell.frames.FrameConnection;
+import org.skep.shell.frames.FrameSession;
 import org.skep.shell.run.Shell;
 import org.skep.shell.session.SessionIdentity;
 import org.slf4j.Logger;
@@ -52,6 +52,9 @@ public final class UnixSocketServer {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration ACCEPT_RETRY_DELAY = Duration.ofSeconds(1);
     private static final int MAX_CLIENTS = 256;
+
+    /** Linux limits a program's arguments and environment to 6 MiB. */
+    private static final int MAX_REQUEST_SIZE = 8 << 20;
 
     /** The kernel's limit for a socket path in bytes, excluding the terminating NUL. */
     private static final int MAX_PATH_LENGTH = 107;
@@ -136,8 +139,9 @@ public final class UnixSocketServer {
                 new SessionIdentity(FileUsers.LOCAL, () -> Role.ADMIN, "unix:" + user, Optional.of(Login.builtIn("")));
         FrameConnection connection = new FrameConnection(
                 client,
-                (request, sender, in) ->
-                        new FrameSession(shell, audit, historyDirectory, identity, request, sender, in));
+                MAX_REQUEST_SIZE,
+                (request, sender, in) -> new FrameSession(
+                        shell, audit, historyDirectory.resolve(identity.user()), identity, request, sender, in));
         Thread reader = FrameConnection.newDaemonThread("skep-local-input", () -> {
             auditSessionEvent("login", identity);
             connection.run();

@@ -9,12 +9,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.api.file.DurableFile;
 import org.skep.api.file.FileContent;
-import org.skep.api.file.IoReasons;
 import org.skep.api.file.NamedFile;
 import org.skep.control.access.Permission;
 
@@ -23,35 +21,35 @@ import org.skep.control.access.Permission;
  *
  * @param workingDirectory the base of relative names, which only a local client has
  */
-public record HostFiles(Role role, Optional<String> workingDirectory) {
+record HostFiles(Role role, Optional<String> workingDirectory) implements SessionFiles {
 
-    private static final int MAX_CANDIDATES = 1_000;
-
-    InputStream open(String file) {
+    @Override
+    public InputStream open(String file) {
         requireAccess("reading", "send the content on standard input and use '-' as the file name");
         Path path = resolve(file);
         try {
             return NamedFile.open(path);
         } catch (IOException e) {
-            throw SkepException.user(ErrorCodes.FILE_UNREADABLE, "cannot read " + path + ": " + IoReasons.of(e), "");
+            throw SessionFiles.unreadable(path.toString(), e);
         }
     }
 
-    Path write(String file, FileContent content) {
+    @Override
+    public Optional<Path> write(String file, FileContent content) {
         requireAccess("writing", "use '-' as the file name to write to standard output");
         Path path = resolve(file);
         try {
             if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-                throw SkepException.user("FILE_EXISTS", path + " already exists", "choose another name, or remove it");
+                throw SessionFiles.exists(path.toString());
             }
             DurableFile.write(path, content);
-            return path;
+            return Optional.of(path);
         } catch (IOException e) {
-            throw SkepException.user("FILE_UNWRITABLE", "cannot write " + path + ": " + IoReasons.of(e), "");
+            throw SessionFiles.unwritable(path.toString(), e);
         }
     }
 
-    /** Returns the names that start with the prefix, for completion. The name of a directory ends with a slash. */
+    @Override
     public List<String> startingWith(String prefix) {
         String directory = prefix.substring(0, prefix.lastIndexOf('/') + 1);
         try {

@@ -9,6 +9,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,9 +29,11 @@ import org.skep.api.file.IoReasons;
 import org.skep.api.util.RequestMemory;
 import org.skep.control.access.Principal;
 import org.skep.shell.line.LineInput;
+import org.skep.shell.remote.RemoteClient;
+import org.skep.shell.remote.RemoteSession;
 
 /** The session that commands run in. Pipes and scripts run in copies that have different streams but share state. */
-public final class ShellSession implements LoginSession {
+public final class ShellSession implements LoginSession, RemoteSession {
 
     /** Used when the session has no terminal. */
     private static final int DEFAULT_WIDTH = 80;
@@ -175,12 +178,24 @@ public final class ShellSession implements LoginSession {
 
     @Override
     public Optional<String> environment(String name) {
-        return Optional.ofNullable(environment.get(name));
+        return Optional.ofNullable(environment.get(name)).or(() -> state.remote.flatMap(remote -> remote.get(name)));
     }
 
     @Override
     public Map<String, String> environment() {
-        return environment;
+        Map<String, String> all = new HashMap<>(environment);
+        state.remote.ifPresent(remote -> all.putAll(remote.received()));
+        return Map.copyOf(all);
+    }
+
+    /** Makes the session use the files and the variables of a remote client. */
+    public void setRemote(RemoteEnvironment remote) {
+        state.remote = Optional.of(remote);
+    }
+
+    @Override
+    public Optional<RemoteClient> remoteClient() {
+        return state.remote.map(RemoteEnvironment::client);
     }
 
     @Override
@@ -345,7 +360,7 @@ public final class ShellSession implements LoginSession {
     @Override
     public void write(String file, FileContent content) {
         if (!file.equals("-")) {
-            state.writtenFiles.add(files().write(file, content));
+            files().write(file, content).ifPresent(state.writtenFiles::add);
             return;
         }
         if (screen.isPresent()) {
@@ -369,8 +384,10 @@ public final class ShellSession implements LoginSession {
         return files;
     }
 
-    public HostFiles files() {
-        return new HostFiles(role(), environment("SKEP_PWD"));
+    public SessionFiles files() {
+        return remoteClient()
+                .<SessionFiles>map(RemoteFiles::new)
+                .orElseGet(() -> new HostFiles(role(), environment("SKEP_PWD")));
     }
 
     public static String roleName(Role role) {
@@ -383,6 +400,7 @@ public final class ShellSession implements LoginSession {
         private volatile boolean exitRequested;
         private volatile boolean prompt;
         private int sourceDepth;
+        private volatile Optional<RemoteEnvironment> remote = Optional.empty();
         private volatile Supplier<List<String>> history = List::of;
         private volatile Optional<PromptReader> promptReader = Optional.empty();
     }

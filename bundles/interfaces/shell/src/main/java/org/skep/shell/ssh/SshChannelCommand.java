@@ -29,7 +29,9 @@ import org.skep.http.Caller;
 import org.skep.http.HttpServer;
 import org.skep.shell.channel.ClientEnvironment;
 import org.skep.shell.channel.RemoteTerminal;
+import org.skep.shell.frames.StreamChannel;
 import org.skep.shell.line.ShellLine;
+import org.skep.shell.remote.RemoteClient;
 import org.skep.shell.repl.Repl;
 import org.skep.shell.repl.TerminalPromptReader;
 import org.skep.shell.run.Shell;
@@ -39,7 +41,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves an SSH channel: runs one command, the interactive shell, or Docker API requests. Each instance runs on a
+ * Serves an SSH channel: runs one command, the interactive shell, a remote client, or Docker API requests. Each instance runs on a
  * separate thread, which ends with the channel.
  */
 final class SshChannelCommand implements Command {
@@ -52,6 +54,7 @@ final class SshChannelCommand implements Command {
     private final Path historyDirectory;
     private final Optional<String> line;
     private final Supplier<Optional<HttpServer>> http;
+    private final RemoteClientHandler remoteClients;
     private final Consumer<SshChannelCommand> onEnd;
     private InputStream in;
     private OutputStream out;
@@ -76,6 +79,7 @@ final class SshChannelCommand implements Command {
             Path historyDirectory,
             Optional<String> line,
             Supplier<Optional<HttpServer>> http,
+            RemoteClientHandler remoteClients,
             Consumer<SshChannelCommand> onEnd) {
         this.shell = shell;
         this.users = users;
@@ -83,6 +87,7 @@ final class SshChannelCommand implements Command {
         this.historyDirectory = historyDirectory;
         this.line = line;
         this.http = http;
+        this.remoteClients = remoteClients;
         this.onEnd = onEnd;
     }
 
@@ -174,6 +179,8 @@ final class SshChannelCommand implements Command {
         try {
             if (line.filter(DialStdio::matches).isPresent()) {
                 serveDockerApi(identity, channel, connection);
+            } else if (line.equals(Optional.of(RemoteClient.COMMAND))) {
+                serveRemoteClient(identity, connection);
             } else {
                 run(identity, connection, environment);
             }
@@ -208,15 +215,39 @@ final class SshChannelCommand implements Command {
             if (revoked) {
                 status = Shell.FAILED;
                 toPrintStream(coalescedOutput.err())
-                        .print("Error: the session of user '" + identity.user() + "' has ended, because the user or the"
-                                + " key was removed, or the role was lowered (log in again)"
-                                + (SshPty.isRequested(environment) ? "\r\n" : "\n"));
+                        .print(revocationMessage(identity) + (SshPty.isRequested(environment) ? "\r\n" : "\n"));
             }
             flush();
             if (!destroyed) {
                 exit.onExit(status);
             }
         }
+    }
+
+    private static String revocationMessage(SessionIdentity identity) {
+        return "Error: the session of user '" + identity.user()
+                + "' has ended, because the user or the key was removed," + " or the role was lowered (log in again)";
+    }
+
+    private void serveRemoteClient(SessionIdentity identity, ServerSession connection) {
+        SshIdleTimeout.suspend(connection);
+        try (StreamChannel channel = new StreamChannel(in, out, () -> {
+            if (revoked) {
+                toPrintStream(err).println(revocationMessage(identity));
+            }
+            exit.onExit(0);
+        })) {
+            remoteClients.serve(channel, connection, identity, historyFile(identity));
+        } catch (IOException e) {
+            LOG.debug("the client disconnected", e);
+        } finally {
+            SshIdleTimeout.resume(connection);
+            onEnd.accept(this);
+        }
+    }
+
+    private Path historyFile(SessionIdentity identity) {
+        return historyDirectory.resolve(users.historyName(identity.user(), identity.key()));
     }
 
     private void serveDockerApi(SessionIdentity identity, ChannelSession channel, ServerSession connection) {
@@ -287,7 +318,7 @@ final class SshChannelCommand implements Command {
             });
             return runCommand(line.get(), connection);
         }
-        Path history = historyDirectory.resolve(users.historyName(identity.user(), identity.key()));
+        Path history = historyFile(identity);
         boolean succeeded =
                 new Repl(shell, text -> runWithoutIdleTimeout(text, connection), terminal, session, history).run();
         if (serverStopping) {

@@ -23,6 +23,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.condition.Condition;
 import org.skep.access.audit.Audit;
 import org.skep.access.keys.KeyFiles;
 import org.skep.access.users.FileUsers;
@@ -30,6 +31,7 @@ import org.skep.access.users.NodeUsers;
 import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
 import org.skep.api.node.NodeConfig;
+import org.skep.api.node.Roles;
 import org.skep.api.util.Threads;
 import org.skep.daemon.Daemon;
 import org.skep.http.HttpServer;
@@ -37,7 +39,7 @@ import org.skep.shell.run.Shell;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the shell's SSH server. It uses public key authentication, and offers no forwarding and no file transfer. */
+/** Runs the shell's SSH server. It uses public key authentication, and offers no access to the files of the host. */
 @Component(
         service = {},
         immediate = true)
@@ -56,6 +58,12 @@ public final class SshServerComponent {
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     volatile HttpServer http;
+
+    @Reference(
+            target = "(osgi.condition.id=" + Roles.MANAGER + ")",
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC)
+    volatile Condition manager;
 
     @Activate
     public SshServerComponent(
@@ -82,9 +90,17 @@ public final class SshServerComponent {
             return;
         }
         Path history = config.stateDir().resolve("history");
+        RemoteClientHandler remoteClients = new RemoteClientHandler(shell, audit, () -> manager != null);
         Function<Optional<String>, SshChannelCommand> commandFactory = line -> {
             SshChannelCommand command = new SshChannelCommand(
-                    shell, users, audit, history, line, () -> Optional.ofNullable(http), runningCommands::remove);
+                    shell,
+                    users,
+                    audit,
+                    history,
+                    line,
+                    () -> Optional.ofNullable(http),
+                    remoteClients,
+                    runningCommands::remove);
             runningCommands.add(command);
             return command;
         };

@@ -28,7 +28,7 @@ import org.apache.sshd.server.ServerBuilder;
 import org.apache.sshd.server.SshServer;
 import org.apache.sshd.server.auth.pubkey.UserAuthPublicKey;
 import org.apache.sshd.server.auth.pubkey.UserAuthPublicKeyFactory;
-import org.apache.sshd.server.forward.RejectAllForwardingFilter;
+import org.apache.sshd.server.forward.DirectTcpipFactory;
 import org.apache.sshd.server.global.NoMoreSessionsHandler;
 import org.apache.sshd.server.session.ServerSession;
 import org.skep.access.keys.JdkEd25519;
@@ -36,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Configures the SSH server: public key authentication and session channels only. Algorithms are listed explicitly,
+ * Configures the SSH server: public key authentication, sessions, and {@link PermittedForwarding}. Algorithms are listed explicitly,
  * because loading MINA's defaults and removing the unwanted ones slows down every start.
  */
 final class SshServerFactory {
@@ -74,10 +74,10 @@ final class SshServerFactory {
         server.setPort(address.getPort());
         configureAlgorithms(server);
         server.setUserAuthFactories(List.of(new KeyLoginFactory()));
-        server.setChannelFactories(List.of(new ExitStatusChannelFactory()));
+        server.setChannelFactories(List.of(new ExitStatusChannelFactory(), DirectTcpipFactory.INSTANCE));
         server.setGlobalRequestHandlers(List.of(KeepAliveHandler.INSTANCE, NoMoreSessionsHandler.INSTANCE));
         server.setUnknownChannelReferenceHandler(DefaultUnknownChannelReferenceHandler.INSTANCE);
-        server.setForwardingFilter(RejectAllForwardingFilter.INSTANCE);
+        server.setForwardingFilter(new PermittedForwarding());
         server.setForwarderFactory(DefaultForwarderFactory.INSTANCE);
         server.setSubsystemFactories(List.of());
         server.setFileSystemFactory(NoneFileSystemFactory.INSTANCE);

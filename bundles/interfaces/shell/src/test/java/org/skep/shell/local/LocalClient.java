@@ -1,6 +1,5 @@
 package org.skep.shell.local;
 
-import org.skep.shell.frames.Frames;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.skep.shell.frames.Frames;
 
 /**
  * A test client for the local socket. It responds to input requests with preset data and records the frames it

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.skep.api.testing.Eventually.eventually;
 
-import org.skep.shell.frames.Frames;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +23,7 @@ import org.skep.api.command.StackScope;
 import org.skep.api.node.NodeConfig;
 import org.skep.shell.FakeCommands;
 import org.skep.shell.budget.MemoryBudget;
+import org.skep.shell.frames.Frames;
 import org.skep.shell.run.Shell;
 
 /** Tests the protocol of the local socket. */

@@ -15,6 +15,7 @@ import org.skep.compose.Project;
 import org.skep.compose.ProjectRequest;
 import org.skep.compose.reader.ComposeReader;
 import org.skep.compose.reader.ComposeReader.Joined;
+import org.skep.shell.remote.RemoteClient;
 import picocli.CommandLine.Option;
 
 /** The Docker Compose options that select a project. The shell also accepts them before the subcommand. */
@@ -129,7 +130,7 @@ public final class ComposeProjectOptions {
     }
 
     private <T> T read(Session session, BiFunction<ComposeReader, ProjectRequest, T> action) {
-        // A remote session has no working directory (SKEP_PWD), so resolve file names against --project-directory
+        // A plain SSH session has no working directory (SKEP_PWD), so resolve file names against --project-directory
         // instead.
         String baseDirectory = session.environment("SKEP_PWD").isPresent() ? "" : directory;
         return new SessionProjectReader(
@@ -142,7 +143,10 @@ public final class ComposeProjectOptions {
                         session,
                         name,
                         baseDirectory,
-                        (reader, request) ->
-                                action.apply(reader, directory.isEmpty() ? request : request.in(directory)));
+                        (reader, request) -> action.apply(
+                                reader,
+                                directory.isEmpty()
+                                        ? request
+                                        : request.in(RemoteClient.posixName(session, directory))));
     }
 }

@@ -2,11 +2,13 @@ package org.skep.command.support.stack;
 
 import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.file.IoReasons;
@@ -15,9 +17,10 @@ import org.skep.compose.ArchivedFiles;
 import org.skep.compose.LocalFiles;
 import org.skep.compose.Sources;
 import org.skep.control.access.Permission;
+import org.skep.shell.remote.RemoteClient;
 
 /**
- * The files of a project, read from the local client's working directory or from standard input.
+ * The files of a project, read from the client's working directory or from standard input.
  *
  * @param directory the base of relative file names, or empty if the session has no directory on this host
  * @param stdinComposeFile the Compose file from standard input, if there is one
@@ -31,9 +34,9 @@ record ProjectFiles(String directory, Optional<byte[]> stdinComposeFile, Sources
             "run \"skep stack deploy\" or \"skep compose\" in the project's directory, or"
                     + " pipe \"tar c .\" into the command and use - as the file";
 
-    /** Reads from a directory, which may be relative to the local client's working directory. */
+    /** Reads from a directory, which may be relative to the client's working directory. */
     static ProjectFiles of(Session session, String directory) {
-        return new ProjectFiles(resolve(session, directory), Optional.empty(), hostFiles(session));
+        return new ProjectFiles(resolve(session, directory), Optional.empty(), userFiles(session));
     }
 
     /** Reads standard input, which holds a Compose file or an archive of the whole project. */
@@ -49,7 +52,7 @@ record ProjectFiles(String directory, Optional<byte[]> stdinComposeFile, Sources
                 throw SkepException.user(
                         "NO_INPUT", "standard input is empty", "send a compose file, or a project with \"tar c .\"");
             }
-            return new ProjectFiles(resolve(session, ""), Optional.of(file), hostFiles(session));
+            return new ProjectFiles(resolve(session, ""), Optional.of(file), userFiles(session));
         } catch (IOException e) {
             throw SkepException.external(
                     "INPUT_FAILED", "cannot read the project on standard input: " + IoReasons.of(e), "", e);
@@ -57,16 +60,23 @@ record ProjectFiles(String directory, Optional<byte[]> stdinComposeFile, Sources
     }
 
     private static String resolve(Session session, String directory) {
-        // The local client passes its working directory in SKEP_PWD.
+        // The client passes its working directory in SKEP_PWD.
         String workingDirectory = session.environment("SKEP_PWD").orElse("");
         return workingDirectory.isEmpty()
                 ? directory
                 : Path.of(workingDirectory).resolve(directory).normalize().toString();
     }
 
-    /** Returns the files on this host, or a source that rejects every read if the user is not an admin. */
-    private static Sources hostFiles(Session session) {
-        return Permission.HOST_FILES.isGrantedTo(session.role()) ? new LocalFiles() : new ForbiddenFiles();
+    /** Only an admin may read the files on this host. */
+    private static Sources userFiles(Session session) {
+        return RemoteClient.of(session)
+                .<Sources>map(ClientFiles::new)
+                .orElseGet(() ->
+                        Permission.HOST_FILES.isGrantedTo(session.role()) ? new LocalFiles() : new ForbiddenFiles());
+    }
+
+    boolean isForbidden() {
+        return otherFiles instanceof ForbiddenFiles;
     }
 
     @Override
@@ -83,6 +93,28 @@ record ProjectFiles(String directory, Optional<byte[]> stdinComposeFile, Sources
     @Override
     public boolean exists(String path) {
         return (!(otherFiles instanceof LocalFiles) || Path.of(path).isAbsolute()) && otherFiles.exists(path);
+    }
+
+    private record ClientFiles(RemoteClient client) implements Sources {
+
+        @Override
+        public byte[] read(String path, int maxBytes) throws IOException {
+            try (InputStream in = client.open(path)) {
+                return RequestMemory.current().read(in, maxBytes);
+            }
+        }
+
+        @Override
+        public boolean exists(String path) {
+            try {
+                return client.exists(path);
+            } catch (IOException e) {
+                throw SkepException.user(
+                        ErrorCodes.FILE_UNREADABLE,
+                        "cannot read " + client.describe(path) + ": " + IoReasons.of(e),
+                        "");
+            }
+        }
     }
 
     private record ForbiddenFiles() implements Sources {

@@ -13,7 +13,7 @@ import org.skep.compose.ArchivedFiles;
 import org.skep.compose.Dialect;
 import org.skep.compose.ProjectRequest;
 import org.skep.compose.reader.ComposeReader;
-import org.skep.control.access.Permission;
+import org.skep.shell.remote.RemoteClient;
 
 /**
  * Reads Compose files with the working directory, environment and standard input of a session.
@@ -27,15 +27,16 @@ public record SessionProjectReader(
     private static final String STDIN = "-";
 
     /**
-     * Variables that the local {@code skep} clients add to the session. These variables are excluded from
+     * Variables that the {@code skep} clients add to the session. These variables are excluded from
      * interpolation, because the user did not set the variables.
      */
-    private static final Set<String> CLIENT_VARIABLES = Set.of("SKEP_PWD", "SKEP_TZ", "SKEP_SCREEN", "SKEP_ANSWERS");
+    private static final Set<String> CLIENT_VARIABLES =
+            Set.of("SKEP_PWD", "SKEP_TZ", "SKEP_SCREEN", "SKEP_ANSWERS", "SKEP_WINDOWS");
 
     /**
      * @param name the project name, or empty to take it from the files
      * @param directory the project directory, or {@code -} for standard input
-     * @param action the operation to run with the reader
+     * @param action the operation to run with the reader, which may be repeated
      */
     public <T> T read(
             Session session, String name, String directory, BiFunction<ComposeReader, ProjectRequest, T> action) {
@@ -49,25 +50,46 @@ public record SessionProjectReader(
             ArchiveReader archiveReader,
             BiFunction<ComposeReader, ProjectRequest, T> action) {
         boolean fromStdin = directory.equals(STDIN) || files.contains(STDIN);
-        ProjectFiles source =
-                fromStdin ? ProjectFiles.ofStdin(session, archiveReader) : ProjectFiles.of(session, directory);
-        if (!fromStdin && !Permission.HOST_FILES.isGrantedTo(session.role())) {
+        ProjectFiles source = fromStdin
+                ? ProjectFiles.ofStdin(session, archiveReader)
+                : ProjectFiles.of(session, RemoteClient.posixName(session, directory));
+        if (!fromStdin && source.isForbidden()) {
             throw SkepException.user(
                     "FILE_FORBIDDEN", "reading files on this host requires the admin role", forbiddenHint);
         }
-        Map<String, String> environment = new HashMap<>(session.environment());
+        // A remote client sends a variable with the first file that names it, so the project is then read again.
+        while (true) {
+            Map<String, String> variables = session.environment();
+            try {
+                T result = action.apply(new ComposeReader(source, dialect), request(session, name, source, variables));
+                if (variables.equals(session.environment())) {
+                    return result;
+                }
+            } catch (SkepException e) {
+                if (variables.equals(session.environment())) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private ProjectRequest request(Session session, String name, ProjectFiles source, Map<String, String> variables) {
+        Map<String, String> environment = new HashMap<>(variables);
         environment.keySet().removeAll(CLIENT_VARIABLES);
-        ProjectRequest request = new ProjectRequest(
+        return new ProjectRequest(
                 source.directory(),
                 Optional.empty(),
-                files(source),
+                posixNames(session, files(source)),
                 Optional.of(name).filter(value -> !value.isEmpty()),
                 environment,
-                envFiles,
+                posixNames(session, envFiles),
                 Set.copyOf(profiles),
                 Set.of(),
                 List.of());
-        return action.apply(new ComposeReader(source, dialect), request);
+    }
+
+    private static List<String> posixNames(Session session, List<String> names) {
+        return names.stream().map(name -> RemoteClient.posixName(session, name)).toList();
     }
 
     /**

@@ -1,6 +1,5 @@
 package org.skep.runtime.docker.container;
 
-import org.skep.archives.HostFileCopier;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.TopContainerResponse;
@@ -24,6 +23,7 @@ import org.skep.api.file.IoReasons;
 import org.skep.api.node.EngineAddress;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.runtime.NodeContainers;
+import org.skep.archives.HostFileCopier;
 import org.skep.runtime.docker.client.EngineClient;
 import org.skep.runtime.docker.client.EngineErrors;
 import org.skep.runtime.docker.client.EngineGateway;

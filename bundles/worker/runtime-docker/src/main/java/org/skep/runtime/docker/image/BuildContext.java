@@ -1,8 +1,5 @@
 package org.skep.runtime.docker.image;
 
-import org.skep.archives.DockerIgnoreRules;
-import org.skep.archives.TarStream;
-import org.skep.archives.HostTarWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -13,6 +10,9 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Set;
+import org.skep.archives.DockerIgnoreRules;
+import org.skep.archives.HostTarWriter;
+import org.skep.archives.TarStream;
 
 /**
  * Packs a build context as a tar archive for the engine. Modes, links and empty directories are preserved; owners are

@@ -1,6 +1,5 @@
 package org.skep.runtime.docker.image;
 
-import org.skep.archives.DockerIgnoreRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import java.util.TreeMap;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
 import org.skep.api.runtime.ImageBuild;
+import org.skep.archives.DockerIgnoreRules;
 
 /**
  * The files of a build whose context is a directory on this host.

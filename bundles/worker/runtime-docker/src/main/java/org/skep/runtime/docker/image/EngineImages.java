@@ -1,6 +1,5 @@
 package org.skep.runtime.docker.image;
 
-import org.skep.archives.GitCheckout;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
@@ -36,6 +35,7 @@ import org.skep.api.runtime.NodeImages;
 import org.skep.api.runtime.ResolvedImage;
 import org.skep.api.runtime.SwarmImageName;
 import org.skep.api.runtime.SwarmRegistry;
+import org.skep.archives.GitCheckout;
 import org.skep.runtime.docker.client.EngineClient;
 import org.skep.runtime.docker.client.EngineGateway;
 

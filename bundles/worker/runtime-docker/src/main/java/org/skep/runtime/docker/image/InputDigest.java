@@ -1,7 +1,5 @@
 package org.skep.runtime.docker.image;
 
-import org.skep.archives.GitCheckout;
-import org.skep.archives.DockerIgnoreRules;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,6 +18,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.skep.api.runtime.ImageBuild;
 import org.skep.api.util.Sha256;
+import org.skep.archives.DockerIgnoreRules;
+import org.skep.archives.GitCheckout;
 
 /** Computes digests of a build's inputs that do not depend on the node, the directory or the times of the files. */
 final class InputDigest {

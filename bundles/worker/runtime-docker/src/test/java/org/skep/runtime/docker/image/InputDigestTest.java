@@ -2,7 +2,6 @@ package org.skep.runtime.docker.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.skep.archives.GitCheckout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.runtime.ImageBuild;
+import org.skep.archives.GitCheckout;
 
 class InputDigestTest {
 
