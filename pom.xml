@@ -185,6 +185,7 @@
     <!-- Tests -->
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
+    <jimfs.version>1.3.2</jimfs.version>
     <awaitility.version>4.4.1</awaitility.version>
     <pax.exam.version>4.14.0</pax.exam.version>
     <pax.url.version>3.0.1</pax.url.version>
@@ -942,6 +943,12 @@
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>biz.aQute.bndlib</artifactId>
         <version>${bnd.version}</version>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.google.jimfs</groupId>
+        <artifactId>jimfs</artifactId>
+        <version>${jimfs.version}</version>
         <scope>test</scope>
       </dependency>
       <dependency>

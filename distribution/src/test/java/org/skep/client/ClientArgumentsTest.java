@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments.ArgumentSet;
@@ -31,6 +32,18 @@ class ClientArgumentsTest {
 
     private static ArgumentSet line(String line, String... words) {
         return org.junit.jupiter.params.provider.Arguments.argumentSet(line, line, words);
+    }
+
+    @Test
+    void flagsSelectTheDaemonBeforeVariablesDo() {
+        Map<String, String> both = Map.of("SKEP_HOST", "c", "SKEP_STATE_DIR", "/state");
+
+        assertThat(ClientArguments.parse("-H", "a", "-Hb").remoteHosts(both)).contains("a,b");
+        assertThat(ClientArguments.parse("--state-dir", "/state").remoteHosts(both))
+                .isEmpty();
+        assertThat(ClientArguments.parse().remoteHosts(Map.of("SKEP_HOST", "c")))
+                .contains("c");
+        assertThatThrownBy(() -> ClientArguments.parse().remoteHosts(both)).hasMessageContaining("unset one of them");
     }
 
     @ParameterizedTest

@@ -28,7 +28,7 @@ import org.skep.api.file.IoReasons;
 public record SshConfig(UserAccount account, Optional<Path> file) {
 
     private static final Pattern ADDRESS =
-            Pattern.compile("(?:ssh://)?(?:([^\\s/:]+)@)?(?:(\\w[\\w.-]*)|\\[([\\w:.%]+)])(?::(\\d{1,5}))?/?");
+            Pattern.compile("(?:ssh://)?(?:(\\w[\\w.@+-]*)@)?(?:(\\w[\\w.-]*)|\\[([\\w:.%]+)])(?::(\\d{1,5}))?/?");
     private static final Pattern LINE = Pattern.compile("\\uFEFF?\\s*(\\w+)\\s*[\\s=]\\s*(\\S.*?)\\s*");
     private static final Pattern WORD = Pattern.compile("#.*|\"([^\"]*)\"|'([^']*)'|((?:\\\\ |\\S)+)");
     private static final Set<String> REPEATABLE = Set.of("identityfile", "certificatefile");

@@ -30,7 +30,7 @@ public final class BundleInstall implements ShellCommand {
     private final Plugins plugins;
 
     @Recorded
-    @Parameters(paramLabel = "FILE", description = "JAR file on this host, or '-' for standard input")
+    @Parameters(paramLabel = "FILE", description = "JAR file, or '-' for standard input")
     private String file;
 
     @Mixin

@@ -32,7 +32,7 @@ public final class BundleUpdate implements ShellCommand {
     private String bundle;
 
     @Recorded
-    @Parameters(paramLabel = "FILE", description = "JAR file on this host, or '-' for standard input")
+    @Parameters(paramLabel = "FILE", description = "JAR file, or '-' for standard input")
     private String file;
 
     @Mixin

@@ -34,15 +34,15 @@ public interface Session {
     /** Returns an environment variable that the client sent, such as {@code LANG} or {@code NO_COLOR}. */
     Optional<String> environment(String name);
 
-    /** Returns all environment variables that the client sent. */
+    /** Returns all environment variables that the client sent. {@code skep -H} sends only those that the user named. */
     default Map<String, String> environment() {
         return Map.of();
     }
 
     /**
-     * Reads a file argument. {@code -} means standard input, which a user at a terminal ends with Ctrl-D. Any other
-     * name is a file on the daemon's host, which only admins may read. Relative paths are resolved against the local
-     * client's working directory.
+     * Reads a file argument. {@code -} means standard input, which a user at a terminal ends with Ctrl-D. With
+     * {@code skep -H}, any other name is a file on the user's machine. Otherwise it is a file on the daemon's host,
+     * which only admins may read. Relative paths are resolved against the client's working directory.
      *
      * @param limit the maximum size in bytes
      * @throws org.skep.api.SkepException if the file cannot be read or is too large, or if the user's role does not
@@ -61,7 +61,7 @@ public interface Session {
     }
 
     /**
-     * Creates a file that only the daemon's user can read. The name is resolved as in {@link #read}, and {@code -}
+     * Creates a file that only its owner can read. The name is resolved as in {@link #read}, and {@code -}
      * means standard output.
      *
      * @throws org.skep.api.SkepException if the file exists, cannot be written, or the user's role does not allow it;

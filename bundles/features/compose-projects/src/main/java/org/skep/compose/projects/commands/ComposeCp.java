@@ -28,11 +28,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code compose cp}: copies files between this host and a container. */
+/** {@code compose cp}: copies files between the user's files and a container. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose cp")
 @Needs(Permission.EXEC)
-@Command(name = "cp", description = "Copy files or folders between a service container and this host")
+@Command(name = "cp", description = "Copy files or folders between a service container and the local file system")
 public final class ComposeCp implements ShellCommand, Validatable {
 
     @Mixin
