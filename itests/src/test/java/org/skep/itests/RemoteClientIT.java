@@ -149,6 +149,7 @@ class RemoteClientIT {
                     command: sh -c 'cat /page; ls /context; echo ${GREETING:?}-${SUFFIX}; sleep 999'
                     stop_signal: KILL
                     configs: [page]
+                    network_mode: none
                     deploy: {update_config: {monitor: 100ms}}
                 configs:
                   page: {file: page.txt}
