@@ -502,6 +502,8 @@
               <goal>exec</goal>
             </goals>
             <configuration>
+              <!-- Only the Debian package needs this script, which requires GNU date -->
+              <skip>${jdeb.skip}</skip>
               <executable>sh</executable>
               <arguments>
                 <argument>${project.basedir}/src/main/deb/write-docs</argument>
