@@ -17,6 +17,7 @@ import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.cluster.support.TaskContainer;
 import org.skep.itests.cluster.support.TrafficGenerator;
 import org.skep.itests.cluster.support.TrafficGenerator.TrafficStats;
+import org.skep.itests.hosts.SkepdProcess;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
@@ -30,6 +31,14 @@ abstract class NetworkServiceCases extends SharedSwarmCases {
     private static final String NXDOMAIN_SERVER = "$server = IO::Socket::INET->new(LocalPort => 53, Proto => 'udp');"
             + "while ($peer = recv $server, $packet, 512, 0) {"
             + " substr($packet, 2, 2) = qq(\\x81\\x83); send $server, $packet, 0, $peer }";
+
+    private static final String SINGLE_QUERY = """
+            $socket = IO::Socket::INET->new(PeerAddr => "$ARGV[0]:53", LocalPort => 5300, Proto => 'udp');
+            send $socket, pack('n6 C/a x n2', 1, 0x100, 1, 0, 0, 0, $ARGV[1], 1, 1), 0;
+            alarm 20;
+            recv $socket, $response, 512, 0;
+            print unpack('x6 n', $response)
+            """;
 
     NetworkServiceCases(VirtualHosts hosts, SwarmFixture swarm) {
         super(hosts, swarm);
@@ -131,15 +140,63 @@ abstract class NetworkServiceCases extends SharedSwarmCases {
         TaskContainer client = TaskContainer.of(swarm, "box.1");
         SwarmFixture.eventually("db resolves", () -> !resolve(client, "db").isEmpty());
 
+        assertThat(queryFromFixedPort(client, "db")).isEqualTo("1");
+
+        SkepdProcess daemon = client.host().skepd();
         withLongGracePeriod(() -> {
-            client.host().skepd().stop();
-            for (int i = 0; i < 3; i++) {
-                assertThat(resolve(client, "db")).hasSize(1);
+            for (Runnable end : List.<Runnable>of(daemon::stop, daemon::kill)) {
+                end.run();
+                assertThat(queryFromFixedPort(client, "db"))
+                        .as("the first query, from the port of an earlier query")
+                        .isEqualTo("1");
+                for (int i = 0; i < 3; i++) {
+                    assertThat(resolve(client, "db")).hasSize(1);
+                }
+                assertThat(client.run("busybox", "env", "RES_OPTIONS=use-vc", "getent", "ahostsv4", "db")
+                                .status())
+                        .as("a lookup over TCP")
+                        .isZero();
+                daemon.start();
+                swarm.awaitHealthy();
+                SwarmFixture.eventually(
+                        "the local server listens",
+                        () -> client.host().run("ss", "-Hlun").out().contains(":2353 "));
             }
-            client.host().skepd().start();
-            swarm.awaitHealthy();
         });
         assertThat(resolve(client, "db")).hasSize(1);
+    }
+
+    /** Sends one query, without a retry, to the task's DNS server. Returns the number of answers. */
+    private String queryFromFixedPort(TaskContainer from, String name) {
+        String server = from.host()
+                .engine()
+                .docker("inspect", "--format", "{{index .HostConfig.Dns 0}}", from.name())
+                .expectSuccess()
+                .strip();
+        return from.run("perl", "-MIO::Socket::INET", "-e", SINGLE_QUERY, server, name)
+                .out();
+    }
+
+    @Test
+    void publishedPortsReachProgramsThatListenOnOneAddress() {
+        swarm.skep("network create -d overlay --subnet 192.168.100.0/24 net");
+        swarm.skep("service create --detach --name box --network net --publish 8081:81 --publish 8082:82"
+                + TrafficGenerator.CLIENT_TASK);
+        TaskContainer task = TaskContainer.of(swarm, "box.1");
+        task.run("busybox", "sh", "-ec", """
+                        mkdir /site; hostname -i >/site/index.html
+                        busybox httpd -h /site -p "$(hostname -i):81"
+                        busybox httpd -h /site -p "$(busybox ip route get 192.0.2.1 | sed 's/.* src //; s/ .*//'):82"
+                        """).expectSuccess();
+
+        for (String address :
+                List.of(hosts.get(1).address() + ":8081", hosts.get(2).address() + ":8082")) {
+            SwarmFixture.eventually(
+                    address + " responds",
+                    () -> hosts.runExternally(new byte[0], "curl", "-sf", "-m", "2", "http://" + address)
+                            .out()
+                            .startsWith("192.168.100."));
+        }
     }
 
     @Test

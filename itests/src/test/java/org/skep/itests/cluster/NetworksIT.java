@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHosts;
 
-/** Tests overlay, macvlan and bridge networks on three managers. */
+/** Tests overlay, macvlan and bridge networks on three managers, whose {@code nft} lacks {@code socket}. */
 @TestClassOrder(ClassOrderer.OrderAnnotation.class)
 class NetworksIT {
 
@@ -22,7 +22,7 @@ class NetworksIT {
 
     @BeforeAll
     static void createSwarm() {
-        hosts.all().forEach(host -> host.skepd().options("--runtime", "docker"));
+        hosts.all().forEach(host -> host.skepd().options("--runtime", "docker").refuseNftSocket());
         swarm = SwarmFixture.of(hosts.all(), List.of());
     }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,6 +45,7 @@ public final class SkepdProcess {
     private Duration clockOffset = Duration.ZERO;
     private Duration syncDelay = Duration.ZERO;
     private String jvmOptions = "";
+    private String searchPath = "";
     private Process process;
     private int startCount;
 
@@ -108,6 +110,19 @@ public final class SkepdProcess {
         return this;
     }
 
+    /** Makes {@code nft} refuse the expression {@code socket} from the next start, as it does on WSL 2. */
+    public SkepdProcess refuseNftSocket() {
+        try {
+            Path bin = Files.createDirectories(host.home().resolve("nft-bin"));
+            Path nft = Files.move(ScriptResources.extract(bin, "nft-without-socket"), bin.resolve("nft"));
+            Files.setPosixFilePermissions(nft, PosixFilePermissions.fromString("rwxr-xr-x"));
+            searchPath = bin + ":" + System.getenv("PATH");
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
+        }
+        return this;
+    }
+
     /** Restarts the daemon with the normal clock and disk, if a test has left them changed. */
     public void resetFaults() {
         if (!clockOffset.isZero() || !syncDelay.isZero()) {
@@ -162,6 +177,9 @@ public final class SkepdProcess {
                     // The JVM does not need this libfaketime workaround, which would make timed waits return
                     // immediately.
                     "FAKETIME_FORCE_MONOTONIC_FIX=0"));
+        }
+        if (!searchPath.isEmpty()) {
+            command.addAll(List.of("env", "PATH=" + searchPath));
         }
         if (!jvmOptions.isEmpty()) {
             command.addAll(List.of("env", "SKEPD_OPTS=" + jvmOptions));

@@ -41,6 +41,12 @@ public final class FakeMachine implements HostSystem, BridgeNetworks, ContainerM
     /** Prefixes of the commands that fail. */
     public final Set<String> failingCommands = new HashSet<>();
 
+    /** The error of a command, by a text that the command's input contains. */
+    public final Map<String, String> errorsByInput = new HashMap<>();
+
+    /** The iptables table "raw", as {@code iptables -S} lists the table. */
+    public final List<String> raw = new ArrayList<>();
+
     final AtomicInteger listCalls = new AtomicInteger();
     volatile CompletableFuture<Void> engineResponds = CompletableFuture.completedFuture(null);
 
@@ -111,6 +117,11 @@ public final class FakeMachine implements HostSystem, BridgeNetworks, ContainerM
             throw SkepException.external(COMMAND_FAILED, command[0] + ": not found", "", null);
         }
         String words = String.join(" ", command);
+        errorsByInput.forEach((text, error) -> {
+            if (input.contains(text)) {
+                throw SkepException.external(COMMAND_FAILED, command[0] + ": " + error, "", null);
+            }
+        });
         for (String failing : failingCommands) {
             int position = ("\n" + (input.isEmpty() ? words : input)).indexOf("\n" + failing);
             if (position > 0) {
@@ -154,7 +165,13 @@ public final class FakeMachine implements HostSystem, BridgeNetworks, ContainerM
         } else if (command[0].equals("nft") && !input.isEmpty()) {
             table = !input.startsWith("delete table");
         }
-        if (command[0].equals("iptables-restore")) {
+        if (input.startsWith("*raw")) {
+            raw.removeIf(rule -> rule.startsWith("-A SKEP"));
+            input.lines()
+                    .map(line -> line.replace("-I PREROUTING", "-A PREROUTING"))
+                    .filter(line -> line.startsWith("-A "))
+                    .forEach(raw::add);
+        } else if (command[0].equals("iptables-restore")) {
             filter.removeIf(rule -> rule.startsWith("-A SKEP"));
             input.lines()
                     .map(line -> line.replace("-I INPUT", "-A INPUT"))
@@ -165,6 +182,7 @@ public final class FakeMachine implements HostSystem, BridgeNetworks, ContainerM
             case "nft list chains ip6" -> ipv6Table ? "table ip6 skep {\n" : "";
             case "nft list chains ip" -> table ? "table ip skep {\n" : "";
             case "iptables -w -S", "iptables-save" -> String.join("\n", filter);
+            case "iptables -w -t raw -S" -> String.join("\n", raw);
             case "wg pubkey" -> keys.computeIfAbsent(input, key -> key(keys.size())) + "\n";
             case "wg show skepwg public-key" -> linkKey + "\n";
             case "wg show skepwg allowed-ips" ->

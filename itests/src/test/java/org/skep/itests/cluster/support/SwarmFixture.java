@@ -70,7 +70,7 @@ public final class SwarmFixture {
     /** Asserts that no host has firewall rules or interfaces of Skep, as after {@link #leaveAndStop}. */
     public void assertNoNetworkLeftovers() {
         for (VirtualHost host : all()) {
-            assertThat(host.run("sh", "-ec", "nft list tables; ip -br link; iptables -S")
+            assertThat(host.run("sh", "-ec", "nft list tables; ip -br link; iptables-save")
                             .expectSuccess())
                     .as("network leftovers on " + host)
                     .doesNotContainIgnoringCase("skep")

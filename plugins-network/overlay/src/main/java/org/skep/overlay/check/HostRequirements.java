@@ -21,20 +21,6 @@ final class HostRequirements {
     private static final Map<String, String> PACKAGES_BY_PROGRAM =
             Map.of("ip", "iproute2", "bridge", "iproute2", "nft", "nftables", "iptables", "iptables");
 
-    private static final String NFTABLES_FEATURE_PROBE = """
-            table ip skep_trial {
-              map zones { typeof ether saddr : ct zone; }
-              chain early {
-                type filter hook prerouting priority -300;
-                socket transparent 0 ct original zone set ether saddr map @zones
-              }
-              chain pre {
-                type nat hook prerouting priority -105;
-                fib daddr type local meta l4proto tcp dnat ip addr . port to numgen inc mod 1 map { 0 : 192.0.2.1 . 80 }
-              }
-            }
-            """;
-
     private HostRequirements() {}
 
     /**
@@ -56,22 +42,13 @@ final class HostRequirements {
                 unmet.add(
                         host.findProgram("modprobe").isEmpty()
                                 ? "modprobe is missing (package kmod), and the module br_netfilter is not loaded"
-                                : "the kernel has no module br_netfilter (package kernel-modules-extra on Red Hat systems)");
+                                : "the module br_netfilter is not loaded, and modprobe cannot find the module (package"
+                                        + " kernel-modules-extra on Red Hat systems; for a container, load the module on its host)");
             }
-            unmet.addAll(checkNftables(host));
+            unmet.addAll(new NftablesRequirements(host).findMissing());
             unmet.addAll(checkVxlan(host, port));
         }
         return unmet;
-    }
-
-    /** Dry-runs a table with the least widely supported kinds of rules. */
-    private static List<String> checkNftables(HostSystem host) throws InterruptedException {
-        try {
-            host.run(NFTABLES_FEATURE_PROBE, "nft", "-c", "-f", "-");
-            return List.of();
-        } catch (SkepException e) {
-            return List.of("nftables 0.9.8 or later and Linux 5.4 or later are required (" + e.getMessage() + ")");
-        }
     }
 
     private static boolean succeeds(HostSystem host, String... command) throws InterruptedException {
@@ -95,7 +72,10 @@ final class HostRequirements {
                     "-batch",
                     "-");
         } catch (SkepException e) {
-            return List.of("the kernel cannot create a VXLAN interface (" + e.getMessage() + ")");
+            return List.of(
+                    e.getMessage().matches(".*(Unknown device type|Operation not supported).*")
+                            ? "the kernel has no module vxlan"
+                            : "the kernel cannot create a VXLAN interface (" + e.getMessage() + ")");
         }
         try {
             // The kernel binds the port only when the interface comes up.

@@ -17,9 +17,9 @@ import org.skep.overlay.routing.PolicyRouting;
  * The nftables rules that redirect the DNS queries of tasks to this host's DNS server. While that server is down, the
  * rules redirect queries to the DNS servers of other hosts.
  *
- * <p>The rules test whether the local server is up with the {@code socket} expression, which finds a listener by the
- * packet's destination. They therefore first write the server's address into the packet. Afterwards, either destination
- * NAT overwrites that address, or the rules restore the original destination.
+ * <p>{@link DnsListenerRules} marks a query if the local server is down. That test finds a listener by the packet's
+ * destination, so one chain writes the server's address into the packet before the test, and another chain restores the
+ * original destination afterwards. Both chains run before connection tracking.
  */
 record DnsRedirectRules(Map<String, String> chainsByGateway, Map<String, Chain> chains) {
 
@@ -34,40 +34,40 @@ record DnsRedirectRules(Map<String, String> chainsByGateway, Map<String, Chain> 
     /** Redirects DNS queries. It must come before the rules for published ports, which may include port 53. */
     static final String DNAT_RULE = PROTOCOLS + "th dport 53 iifname . ip daddr vmap @lookups";
 
-    /** Selects the conntrack zone of a DNS query. It must run before connection tracking. */
-    static final String CONNTRACK_ZONE_RULE = "udp dport 53 iifname . ip daddr @gateways jump dns_zone";
-
     static DnsRedirectRules of(DataPlaneConfig config) {
         int port = config.nameServerPort();
-        String setServerAddress = "ip daddr set " + PolicyRouting.SOURCE;
         DnsRedirectRules result = new DnsRedirectRules(new HashMap<>(), new HashMap<>());
-        // While the local server is down, put queries in a separate conntrack zone. Otherwise a query that reuses an
-        // earlier query's source port would match the old conntrack entry and go to the local server.
+        String toServer = " dport 53 iifname . ip daddr @gateways ip daddr set " + PolicyRouting.SOURCE;
+        // The iptables table "raw" has the priority -300.
         result.chains.put(
-                "dns_zone",
-                chain(
-                        setServerAddress + " udp dport set " + port + " socket transparent 0 goto dns_restore",
-                        "ct original zone set 53 goto dns_restore"));
-        result.chains.put("dns_restore", chain("ip daddr set iifname map @gateway_of udp dport set 53"));
+                "dns_test",
+                new Chain(
+                        "type filter hook prerouting priority -301;",
+                        List.of(
+                                "udp" + toServer + " udp dport set " + port,
+                                "tcp" + toServer + " tcp dport set " + port)));
+        String query = "ip daddr " + PolicyRouting.SOURCE + " iifname @bridges ";
+        String toGateway = " dport " + port + " ip daddr set iifname map @gateway_of ";
+        result.chains.put(
+                "dns_restore",
+                new Chain(
+                        "type filter hook prerouting priority -299;",
+                        List.of(
+                                // While the local server is down, put queries in a separate conntrack zone. Otherwise a
+                                // query that reuses an earlier query's source port would match the old conntrack entry
+                                // and go to the local server.
+                                query + "udp dport " + port + " " + SocketMatch.NO_LISTENER
+                                        + " ct original zone set 53",
+                                query + "udp" + toGateway + "udp dport set 53",
+                                query + "tcp" + toGateway + "tcp dport set 53")));
         for (OverlayNetwork overlay : config.overlays()) {
             String chain = "names_" + overlay.vni();
             result.chainsByGateway.put(
                     "\"" + overlay.bridge() + "\" . " + overlay.address().hostAddress(), "goto " + chain);
-            List<String> fallbacks = fallbackServers(config, overlay);
-            List<String> rules = new ArrayList<>();
-            if (fallbacks.isEmpty()) {
-                rules.add(PROTOCOLS + toLocalServer(config));
-            } else {
-                rules.addAll(List.of(
-                        setServerAddress,
-                        "udp dport set " + port,
-                        "tcp dport set " + port,
-                        PROTOCOLS + "socket transparent 0 " + toLocalServer(config),
-                        "udp dport set 53",
-                        "tcp dport set 53",
-                        "ip daddr set " + overlay.address().hostAddress()));
-                rules.addAll(Chain.roundRobin(PROTOCOLS, fallbacks).rules());
-            }
+            List<String> rules = new ArrayList<>(
+                    Chain.roundRobin(SocketMatch.NO_LISTENER + " " + PROTOCOLS, fallbackServers(config, overlay))
+                            .rules());
+            rules.add(PROTOCOLS + toLocalServer(config));
             result.chains.put(chain, new Chain("", rules));
         }
         return result;
@@ -76,10 +76,6 @@ record DnsRedirectRules(Map<String, String> chainsByGateway, Map<String, Chain> 
     /** The statement that sends a query to this host's server. */
     static String toLocalServer(DataPlaneConfig config) {
         return "dnat to " + PolicyRouting.SOURCE + ":" + config.nameServerPort();
-    }
-
-    private static Chain chain(String... rules) {
-        return new Chain("", List.of(rules));
     }
 
     /**

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.overlay.config.DataPlaneConfig;
 import org.skep.overlay.config.OverlayNetwork;
 import org.skep.overlay.host.HostSystem;
@@ -26,6 +27,7 @@ public final class Firewall {
     private static final String INPUT_JUMP = "-A INPUT -j " + INPUT_CHAIN;
 
     private final HostSystem host;
+    private final DnsListenerRules dnsListener;
 
     /** The table that is in the kernel, or null if that is unknown. */
     private NftablesTable table;
@@ -40,6 +42,7 @@ public final class Firewall {
 
     public Firewall(HostSystem host) {
         this.host = host;
+        this.dnsListener = new DnsListenerRules(host);
     }
 
     public void write(DataPlaneConfig config, Collection<ServiceRules> services) throws InterruptedException {
@@ -58,6 +61,7 @@ public final class Firewall {
             applyAcceptRules(rules);
             appliedAcceptRules = rules;
         }
+        dnsListener.write();
     }
 
     private static List<String> acceptRules(DataPlaneConfig config, Collection<ServiceRules> services) {
@@ -122,12 +126,18 @@ public final class Firewall {
     }
 
     public List<String> warnings() {
-        return appliedAcceptRules.isEmpty() ? List.of() : warnings;
+        return appliedAcceptRules.isEmpty()
+                ? List.of()
+                : Stream.concat(warnings.stream(), dnsListener.warnings().stream())
+                        .toList();
     }
 
     /** Describes rules that another program has removed. More thorough than {@link #isIntact}, and slower. */
     public List<String> findDrift() throws InterruptedException {
         List<String> drift = table == null ? List.of() : table.findDrift(host);
+        if (drift.isEmpty() && dnsListener.hasDrift()) {
+            return List.of("rules of the iptables chain " + SocketMatch.CHAIN + " are missing");
+        }
         return drift.isEmpty() && table != null && !isIntact()
                 ? List.of("rules of the iptables chains " + FORWARD_CHAIN + " and " + INPUT_CHAIN + " are missing")
                 : drift;
@@ -180,6 +190,7 @@ public final class Firewall {
     public void invalidate() {
         table = null;
         appliedAcceptRules = List.of();
+        dnsListener.invalidate();
     }
 
     /** Removes the table and chains, even if a previous daemon process wrote them. */
@@ -189,6 +200,7 @@ public final class Firewall {
         }
         invalidate();
         if (tableExists()) {
+            dnsListener.remove();
             host.run("delete table " + NftablesTable.IPV4_TABLE + "\n", "nft", "-f", "-");
             List<String> current = listIptablesRules();
             String deleteJumps = lines(new ForwardJumps(current).deletions())

@@ -152,7 +152,6 @@ final class Ipv4Rules {
         config.ingress()
                 .ifPresent(ingress -> prerouting.add(
                         "iifname \"" + ingress.bridge() + "\" ct original zone set ether saddr map @peer_zone"));
-        prerouting.add(DnsRedirectRules.CONNTRACK_ZONE_RULE);
         // While the DNS server is down, drop the ICMP "port unreachable" errors for its port, so that queries time out
         // and are retried instead of failing immediately.
         output.add("icmp type destination-unreachable icmp code port-unreachable @th,240,16 " + config.nameServerPort()

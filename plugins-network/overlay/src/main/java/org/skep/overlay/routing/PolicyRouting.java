@@ -20,7 +20,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class PolicyRouting {
 
-    /** In a packet's mark: use the overlay routing table. In a connection's mark: the connection came from an overlay network. */
+    /**
+     * In a packet's mark: use the overlay routing table. In a connection's mark: the connection came from an overlay
+     * network. {@code SocketMatch} also sets this mark, before destination NAT, so that Skep occupies only one bit.
+     */
     public static final String MARK = "0x1000000";
 
     /**

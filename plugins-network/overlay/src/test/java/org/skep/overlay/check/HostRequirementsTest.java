@@ -2,6 +2,7 @@ package org.skep.overlay.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -46,8 +47,55 @@ class HostRequirementsTest {
         machine.failingCommands.add("link add svtrial");
         assertThat(missing(OptionalInt.empty()))
                 .containsExactly(
-                        "the kernel has no module br_netfilter (package kernel-modules-extra on Red Hat systems)",
+                        "the module br_netfilter is not loaded, and modprobe cannot find the module (package"
+                                + " kernel-modules-extra on Red Hat systems; for a container, load the module on its host)",
                         "the kernel cannot create a VXLAN interface (ip: not permitted)");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "table ip, module nf_tables",
+        "' ct ', module nft_ct",
+        "type nat, module nft_nat",
+        "masquerade, module nft_masq",
+        "numgen, module nft_numgen",
+        "fib, module nft_fib_ipv4",
+        "reject, module nft_reject_ipv4",
+        "zone, option CONFIG_NF_CONNTRACK_ZONES"
+    })
+    void namesOnlyTheMissingKernelFeature(String rule, String feature) throws Exception {
+        setVersions("1.0.6", "6.18.20.1-microsoft-standard-WSL2");
+        machine.errorsByInput.put(rule, "Error: Could not process rule: No such file or directory");
+        assertThat(missing(OptionalInt.empty())).containsExactly("the kernel has no " + feature);
+    }
+
+    @Test
+    void namesTheModuleForVxlan() throws Exception {
+        machine.errorsByInput.put("type vxlan", "Error: Unknown device type.");
+        assertThat(missing(OptionalInt.empty())).containsExactly("the kernel has no module vxlan");
+    }
+
+    @Test
+    void namesOnlyVersionsThatAreTooOld() throws Exception {
+        machine.errorsByInput.put("typeof", "Error: syntax error");
+        setVersions("0.9.3", "5.15.0-91-generic");
+        assertThat(missing(OptionalInt.empty()))
+                .containsExactly("nftables 0.9.3 is too old (0.9.8 or later is required)");
+        setVersions("0.9.8", "4.19.0-21-amd64");
+        assertThat(missing(OptionalInt.empty())).containsExactly("Linux 4.19.0 is too old (5.4 or later is required)");
+    }
+
+    @Test
+    void namesNoModuleForAMissingPrivilege() throws Exception {
+        setVersions("1.0.6", "5.4.0-1");
+        machine.errorsByInput.put("table ip", "Operation not permitted");
+        assertThat(missing(OptionalInt.empty()))
+                .containsExactly("nftables rejects the required rules (nft: Operation not permitted)");
+    }
+
+    private void setVersions(String nftables, String linux) {
+        machine.setOutput("nft --version", "nftables v" + nftables + " (Name #5)");
+        machine.settings.put(Path.of("/proc/sys/kernel/osrelease"), linux);
     }
 
     @Test

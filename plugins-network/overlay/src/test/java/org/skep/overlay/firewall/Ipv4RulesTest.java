@@ -58,11 +58,15 @@ class Ipv4RulesTest {
         assertThat(rules.collections().get("lookups").values())
                 .containsEntry("\"sb9100001\" . 10.0.1.241", "goto names_9100001");
         assertThat(rules.chains().get("names_9100001").rules())
-                .containsSubsequence(
-                        "meta l4proto { tcp, udp } socket transparent 0 dnat to 169.254.51.1:2353",
-                        "meta l4proto { tcp, udp } dnat to numgen inc mod 1 map { 0 : 10.0.1.242 }",
-                        "meta l4proto { tcp, udp } dnat to 10.0.1.242");
-        assertThat(rules.chains().get("early").rules()).last().asString().endsWith("jump dns_zone");
+                .containsExactly(
+                        "meta mark & 0x1000000 != 0 meta l4proto { tcp, udp } dnat to numgen inc mod 1 map { 0 : 10.0.1.242 }",
+                        "meta mark & 0x1000000 != 0 meta l4proto { tcp, udp } dnat to 10.0.1.242",
+                        "meta l4proto { tcp, udp } dnat to 169.254.51.1:2353");
+        assertThat(rules.chains().get("dns_restore").rules())
+                .first()
+                .asString()
+                .endsWith("!= 0 ct original zone set 53");
+        assertThat(rules.replaceScript()).doesNotContain("socket");
     }
 
     @Test
