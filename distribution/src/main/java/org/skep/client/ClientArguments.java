@@ -23,6 +23,7 @@ record ClientArguments(
         List<String> hosts,
         Optional<Path> sshConfig,
         List<Path> allowedPaths,
+        List<String> allowedVariables,
         Optional<String> file,
         List<String> batchFlags,
         List<String> words) {
@@ -36,6 +37,7 @@ record ClientArguments(
                                       for the first manager that responds (default: $SKEP_HOST)
               -F, --ssh-config=FILE Use this file instead of ~/.ssh/config (default: $SKEP_SSH_CONFIG)
                   --allow-path=PATH Let a remote node use this file or directory too (repeatable)
+                  --allow-env=NAME  Let a remote node read this variable too (repeatable)
                   --state-dir=DIR   The state directory of the daemon on this host
                                       (default: $SKEP_STATE_DIR, or skepd's default)
               -f, --file=FILE       Run the commands in a file, '-' for standard input
@@ -61,6 +63,7 @@ record ClientArguments(
         List<String> hosts = new ArrayList<>();
         Optional<Path> sshConfig = Optional.empty();
         List<Path> allowedPaths = new ArrayList<>();
+        List<String> allowedVariables = new ArrayList<>();
         Optional<String> file = Optional.empty();
         while (reader.atFlag()) {
             String flag = reader.flag();
@@ -73,6 +76,7 @@ record ClientArguments(
                 case "-H", "--host" -> hosts.add(reader.value(flag));
                 case "-F", "--ssh-config" -> sshConfig = Optional.of(Path.of(reader.value(flag)));
                 case "--allow-path" -> allowedPaths.add(Path.of(reader.value(flag)));
+                case "--allow-env" -> allowedVariables.add(reader.value(flag));
                 case "-f", "--file" -> file = Optional.of(reader.value(flag));
                 default -> throw ClientException.usage("unknown flag '" + flag + "'");
             }
@@ -85,7 +89,8 @@ record ClientArguments(
         if (stateDir.isPresent() && !hosts.isEmpty()) {
             throw ClientException.usage("-H cannot be combined with --state-dir, which selects a daemon on this host");
         }
-        return new ClientArguments(help, version, stateDir, hosts, sshConfig, allowedPaths, file, batchFlags, words);
+        return new ClientArguments(
+                help, version, stateDir, hosts, sshConfig, allowedPaths, allowedVariables, file, batchFlags, words);
     }
 
     /** Rejects the flags that would be ignored with harm if there is no batch. */

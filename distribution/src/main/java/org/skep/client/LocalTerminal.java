@@ -1,6 +1,7 @@
 package org.skep.client;
 
 import java.io.BufferedReader;
+import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FilterInputStream;
@@ -9,6 +10,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jline.utils.Signals;
 
 /**
@@ -29,7 +31,9 @@ final class LocalTerminal {
      */
     static Optional<LocalTerminal> detect() {
         String found = System.getProperty("skep.terminal");
-        return (found == null ? System.console() != null : found.equals("true"))
+        return (found == null
+                        ? Stream.ofNullable(System.console()).anyMatch(Console::isTerminal)
+                        : found.equals("true"))
                 ? Optional.of(new LocalTerminal())
                 : Optional.empty();
     }

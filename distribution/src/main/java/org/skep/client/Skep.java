@@ -78,7 +78,11 @@ public final class Skep {
                         .map(Path::of));
         UserTerminal terminal = new UserTerminal(hasScreen || Boolean.getBoolean("skep.prompts"), hasScreen);
         RemoteCommand command = new RemoteCommand(
-                hosts, new SshConfig(UserAccount.current(), sshConfig), arguments.allowedPaths(), terminal);
+                hosts,
+                new SshConfig(UserAccount.current(), sshConfig),
+                arguments.allowedPaths(),
+                arguments.allowedVariables(),
+                terminal);
         try {
             return arguments.file().isPresent() || arguments.words().isEmpty() && !hasScreen
                     ? command.run(

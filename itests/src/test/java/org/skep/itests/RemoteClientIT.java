@@ -168,6 +168,53 @@ class RemoteClientIT {
     }
 
     @Test
+    void usesVariablesInArchivesAndReadsPipesOnce() throws IOException {
+        write("compose.yaml", "{name: shop, services: {a: {image: 'x:${TAG:-none}-${PIPED:-none}'}}}");
+        String archive = "tar cz compose.yaml | \"$@\" stack config -";
+
+        assertThat(inBash("\"$@\" stack config --env-file <(echo PIPED=2)").expectSuccess())
+                .contains("x:1-2");
+        assertThat(inBash(archive).expect(1).err()).contains("--allow-env TAG");
+        assertThat(inBash(archive, "--allow-env", "TAG").expectSuccess()).contains("x:1-none");
+    }
+
+    /** The script's arguments are the client's command line. */
+    private Result inBash(String script, String... flags) {
+        List<String> line = new ArrayList<>(List.of("env", "-C", directory.toString(), "bash", "-c", script, "bash"));
+        line.addAll(command(directory, "TAG=1", "-H", "olga@node"));
+        line.addAll(List.of(flags));
+        return ProcessRunner.run(line);
+    }
+
+    @Test
+    void skipsALockedKeyWithoutATerminal() throws IOException {
+        addUser("lucy", "viewer", "ed25519", "open sesame");
+        node.skep("user", "key", "add", "lucy", home.resolve("olga.pub").toString())
+                .expectSuccess();
+        write("config", "Include " + home.resolve("config") + "\nIdentityFile " + home.resolve("olga"));
+
+        assertThat(skep("-H", "lucy@node", "whoami").expect(1).err()).contains("lucy: it needs a passphrase");
+        assertThat(skep("-F", "config", "-H", "lucy@node", "whoami").expectSuccess())
+                .isEqualTo("lucy (viewer)\n");
+    }
+
+    @Test
+    void leavesTheTerminalAsItWas() {
+        List<String> line = new ArrayList<>(List.of(
+                "sh",
+                "-c",
+                "saved=$(stty -g); \"$@\"; echo status $?; [ $saved = $(stty -g) ] && echo restored; read _",
+                "sh"));
+        line.addAll(command(directory, "-H", "olga@node"));
+        try (TmuxTerminal terminal = new TmuxTerminal(directory, 100, 24, line)) {
+            terminal.awaitScreen("swarm>");
+            terminal.type("exit\r");
+
+            assertThat(terminal.awaitScreen("status 0\nrestored")).doesNotContain("stty");
+        }
+    }
+
+    @Test
     void copiesFilesOfAComposeProject() throws IOException {
         write("Dockerfile", "FROM busybox\n");
         write("compose.yaml", "{name: remotedev, services: {box: {build: ., command: sleep 999, stop_signal: KILL}}}");
@@ -227,7 +274,19 @@ class RemoteClientIT {
                             .expectSuccess())
                     .isEqualTo("olga (operator)\n");
             assertThat(skep("-F", "config", "-H", failing, "whoami").expect(1).err())
-                    .contains("Connection refused", "the node is not an active manager");
+                    .contains("Connection refused", "the node is not a manager");
+
+            // A locked manager is the last choice, like a manager without a quorum.
+            other.init();
+            other.skep("swarm update --autolock").expectSuccess();
+            other.stop();
+            other.start();
+            await().atMost(TIMEOUT).until(() -> other.skep("info").out().contains("locked"));
+            assertThat(skep("-F", "config", "-H", failing, "-H", "olga@node", "whoami")
+                            .expectSuccess())
+                    .isEqualTo("olga (operator)\n");
+            assertThat(skep("-F", "config", "-H", failing, "whoami").expectSuccess())
+                    .isEqualTo("olga (viewer)\n");
         }
     }
 

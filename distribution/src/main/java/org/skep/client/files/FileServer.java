@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.skep.api.file.IoReasons;
 import org.skep.archives.DockerIgnoreRules;
 import org.skep.archives.HostFileCopier;
 import org.skep.archives.TarStream;
@@ -159,13 +160,26 @@ public final class FileServer implements AutoCloseable {
             throw new FileAlreadyExistsException(path.toString());
         }
         served.checkCreate(path);
-        return new Upload(path, Files.createTempFile(path.getParent(), ".skep-", ".part"), false);
+        return new Upload(path, temporaryFile(path.getParent()), false);
     }
 
     private Upload unpack(Path path) throws IOException {
         served.checkExtract(path);
         Path directory = Files.isDirectory(path) ? path : path.getParent();
-        return new Upload(path, Files.createTempFile(directory, ".skep-", ".part"), true);
+        return new Upload(path, temporaryFile(directory), true);
+    }
+
+    private static Path temporaryFile(Path directory) throws IOException {
+        Path file = Files.createTempFile(directory, ".skep-", ".part");
+        // A signal ends the client without closing this object.
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            try {
+                Files.deleteIfExists(file);
+            } catch (IOException e) {
+                System.err.println("skep: cannot delete " + file + ": " + IoReasons.of(e));
+            }
+        }));
+        return file;
     }
 
     private static void commit(Upload upload) throws IOException {

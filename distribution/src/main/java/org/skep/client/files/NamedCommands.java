@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.skep.api.SkepException;
 import org.skep.shell.line.BatchReader;
 import org.skep.shell.line.Pipeline;
@@ -87,14 +88,13 @@ public final class NamedCommands {
 
     private void parseBatch(List<String> source, List<List<String>> commands, Set<List<String>> sourced)
             throws IOException {
+        Function<String, Optional<String>> lookup = name -> Optional.ofNullable(environment.get(name));
         List<String> assignments = new ArrayList<>();
         for (String file : Flags.values(source, "--var-file")) {
-            assignments.addAll(VariableFile.parse(file, read(file), environment));
+            assignments.addAll(VariableFile.parse(file, read(file), lookup));
         }
         assignments.addAll(Flags.values(source, "--var"));
-        Variables variables = assignments.isEmpty()
-                ? Variables.NONE
-                : Variables.parse(assignments, name -> Optional.ofNullable(environment.get(name)));
+        Variables variables = assignments.isEmpty() ? Variables.NONE : Variables.parse(assignments, lookup);
         for (String file : Flags.operands(source.subList(1, source.size()), "--var", "--var-file")) {
             BatchReader reader = new BatchReader(new ByteArrayInputStream(read(file)));
             for (Optional<BatchReader.Command> next = reader.next(); next.isPresent(); next = reader.next()) {

@@ -6,13 +6,10 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.function.Consumer;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
 import org.skep.client.files.FileServer;
 import org.skep.client.files.ServedPaths;
-import org.skep.client.terminal.Prompter;
-import org.skep.shell.frames.Frames;
 import org.skep.shell.remote.ClientCall;
 import org.skep.shell.remote.ClientCall.Reply;
 
@@ -22,19 +19,12 @@ final class CallHandler implements AutoCloseable {
     private final NodeConnection connection;
     private final FileServer files;
     private final ClientVariables variables;
-    private final Prompter prompter;
     private OptionalInt forwardedPort = OptionalInt.empty();
 
-    CallHandler(NodeConnection connection, ServedPaths paths, ClientVariables variables, Prompter prompter) {
+    CallHandler(NodeConnection connection, ServedPaths paths, ClientVariables variables) {
         this.connection = connection;
         this.variables = variables;
-        this.prompter = prompter;
-        files = new FileServer(paths, this::variableSender);
-    }
-
-    /** Returns a consumer of one text's chunks, which sends the variables that the text names. */
-    Consumer<byte[]> variableSender() {
-        return variables.scanner(name -> connection.send(Frames.VARIABLE, name + "=" + variables.value(name)));
+        files = new FileServer(paths, variables::scanner);
     }
 
     boolean isForwarding() {
@@ -44,7 +34,8 @@ final class CallHandler implements AutoCloseable {
     Reply handle(ClientCall call) {
         try {
             return switch (call.operation()) {
-                case VARIABLE -> Reply.of(Reply.OK, variable(call.arguments().getFirst()));
+                case VARIABLE ->
+                    Reply.of(Reply.OK, variables.value(call.arguments().getFirst()));
                 case FORWARD -> Reply.of(Reply.OK, Integer.toString(forward(call.arguments())));
                 default -> new Reply(Reply.OK, files.handle(call));
             };
@@ -55,13 +46,6 @@ final class CallHandler implements AutoCloseable {
         } catch (IOException | InvalidPathException | SkepException e) {
             return Reply.of(Reply.FAILED, IoReasons.of(e));
         }
-    }
-
-    private String variable(String name) throws IOException {
-        if (variables.isWithheld(name) && !prompter.confirm("The node requests your variable " + name + ". Send it?")) {
-            throw new IOException("the command does not name this variable");
-        }
-        return variables.value(name);
     }
 
     private int forward(List<String> address) throws IOException {

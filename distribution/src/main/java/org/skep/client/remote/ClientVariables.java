@@ -1,14 +1,18 @@
 package org.skep.client.remote;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.skep.client.terminal.Prompter;
 
 /**
- * The user's variables. They often hold credentials, so a value is sent only when text for the daemon names the
- * variable.
+ * The user's variables. They often hold credentials, so the daemon must request each value, and gets the value without
+ * a question only if the user's own text has named the variable.
  */
 final class ClientVariables {
 
@@ -20,58 +24,53 @@ final class ClientVariables {
 
     private static final int MAX_NAME_LENGTH = 256;
 
-    private final Map<String, String> all;
-    private final Map<String, String> withheld;
-    private final Map<String, String> initial = new HashMap<>();
+    private final Map<String, String> environment;
+    private final Prompter prompter;
+    private final Set<String> permitted = ConcurrentHashMap.newKeySet();
 
-    ClientVariables(Map<String, String> environment) {
-        all = environment;
-        withheld = new HashMap<>(environment);
-        withheld.keySet().removeIf(name -> name.contains("=") || name.matches(CLIENT_NAMES));
-        withheld.keySet().stream()
-                .filter(name -> name.matches(PUBLIC_NAMES))
-                .toList()
-                .forEach(name -> initial.put(name, withheld.remove(name)));
+    ClientVariables(Map<String, String> environment, Prompter prompter) {
+        this.environment = new HashMap<>(environment);
+        this.environment.keySet().removeIf(name -> name.contains("=") || name.matches(CLIENT_NAMES));
+        this.prompter = prompter;
     }
 
-    /** Returns the variables that every session gets, and those that the command line names. */
-    synchronized Map<String, String> forRequest(String commandLine) {
-        Map<String, String> variables = new HashMap<>(initial);
-        scanner(name -> variables.put(name, all.get(name)))
-                .accept((commandLine + " ").getBytes(StandardCharsets.UTF_8));
-        return variables;
+    /** Returns the variables that every session gets. */
+    Map<String, String> sentWithRequest() {
+        Map<String, String> sent = new HashMap<>(environment);
+        sent.keySet().removeIf(name -> !name.matches(PUBLIC_NAMES));
+        return sent;
     }
 
-    synchronized Set<String> withheld() {
-        return Set.copyOf(withheld.keySet());
+    Set<String> withheld() {
+        return environment.keySet().stream()
+                .filter(name -> !name.matches(PUBLIC_NAMES))
+                .collect(Collectors.toSet());
     }
 
-    synchronized boolean isWithheld(String name) {
-        return withheld.containsKey(name);
+    String value(String name) throws IOException {
+        if (!environment.containsKey(name)) {
+            throw new IOException("the variable is not set");
+        }
+        if (!permitted.contains(name) && !prompter.confirm("The node requests your variable " + name + ". Allow?")) {
+            throw new IOException("neither the command nor a file that the client has served names this variable: to"
+                    + " permit access, run \"skep --allow-env " + name + "\"");
+        }
+        return environment.get(name);
     }
 
-    String value(String name) {
-        return all.getOrDefault(name, "");
+    void permitNamesIn(String text) {
+        scanner().accept((text + " ").getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns a consumer of the chunks of one text, which reports each withheld name. An empty chunk ends the text. */
-    Consumer<byte[]> scanner(Consumer<String> onName) {
-        return new Scanner(onName);
-    }
-
-    private synchronized boolean release(String name) {
-        return withheld.remove(name) != null;
+    /** Returns a consumer of the chunks of one text, which permits the names in that text. An empty chunk is the last. */
+    Consumer<byte[]> scanner() {
+        return new Scanner();
     }
 
     private final class Scanner implements Consumer<byte[]> {
 
-        private final Consumer<String> onName;
         private final StringBuilder word = new StringBuilder();
         private int scanned;
-
-        Scanner(Consumer<String> onName) {
-            this.onName = onName;
-        }
 
         @Override
         public void accept(byte[] chunk) {
@@ -89,8 +88,8 @@ final class ClientVariables {
         }
 
         private void endWord() {
-            if (!word.isEmpty() && release(word.toString())) {
-                onName.accept(word.toString());
+            if (!word.isEmpty() && environment.containsKey(word.toString())) {
+                permitted.add(word.toString());
             }
             word.setLength(0);
         }

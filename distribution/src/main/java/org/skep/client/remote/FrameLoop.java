@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jline.utils.Signals;
 import org.skep.api.file.IoReasons;
-import org.skep.client.files.NamedCommands;
 import org.skep.client.terminal.UserInput;
 import org.skep.client.terminal.UserTerminal;
 import org.skep.shell.frames.Frames;
@@ -16,6 +15,9 @@ import org.skep.shell.remote.ClientCall;
 /** Handles the daemon's frames until the exit status arrives. */
 final class FrameLoop {
 
+    /** 128 + SIGINT. */
+    private static final int INTERRUPTED_STATUS = 130;
+
     /** 128 + SIGPIPE. */
     private static final int BROKEN_PIPE_STATUS = 141;
 
@@ -23,8 +25,7 @@ final class FrameLoop {
     private final UserTerminal terminal;
     private final UserInput input;
     private final CallHandler calls;
-    private final NamedCommands commands;
-    private final Consumer<byte[]> inputScanner;
+    private final Consumer<byte[]> inputObserver;
     private volatile Optional<IOException> inputFailure = Optional.empty();
 
     FrameLoop(
@@ -32,19 +33,18 @@ final class FrameLoop {
             UserTerminal terminal,
             UserInput input,
             CallHandler calls,
-            NamedCommands commands) {
+            Consumer<byte[]> inputObserver) {
         this.connection = connection;
         this.terminal = terminal;
         this.input = input;
         this.calls = calls;
-        this.commands = commands;
-        inputScanner = calls.variableSender();
+        this.inputObserver = inputObserver;
     }
 
     int run(boolean isPrompt) throws IOException {
         // The daemon reports the state of the interrupted command. A second interrupt exits.
         Signals.register("INT", () -> {
-            Signals.registerDefault("INT");
+            Signals.register("INT", () -> System.exit(INTERRUPTED_STATUS));
             connection.send(Frames.SIGNAL, "INT");
         });
         while (true) {
@@ -116,8 +116,7 @@ final class FrameLoop {
     }
 
     private void sendInput(byte[] bytes) {
-        commands.onInput(bytes);
-        inputScanner.accept(bytes);
+        inputObserver.accept(bytes);
         connection.send(Frames.INPUT, bytes);
     }
 

@@ -8,6 +8,7 @@ import java.time.Duration;
 import org.apache.sshd.client.channel.ChannelExec;
 import org.apache.sshd.client.session.ClientSession;
 import org.apache.sshd.common.util.net.SshdSocketAddress;
+import org.skep.shell.feature.NodeKindSource;
 import org.skep.shell.frames.Frames;
 import org.skep.shell.frames.StreamChannel;
 import org.skep.shell.remote.RemoteClient;
@@ -20,7 +21,7 @@ final class NodeConnection {
     private final ClientSession session;
     private final ChannelExec channel;
     private final StreamChannel frames;
-    private final boolean manager;
+    private final String kind;
 
     NodeConnection(ClientSession session) throws IOException {
         this.session = session;
@@ -32,7 +33,7 @@ final class NodeConnection {
             if (hello.kind() != Frames.HELLO) {
                 throw new ProtocolException();
             }
-            manager = new String(hello.content(), StandardCharsets.US_ASCII).equals(Frames.MANAGER);
+            kind = new String(hello.content(), StandardCharsets.US_ASCII);
         } catch (EOFException | ProtocolException e) {
             throw new IOException(
                     "the SSH server does not support this client (use the port of skepd, which is 8022 by default,"
@@ -41,8 +42,8 @@ final class NodeConnection {
         }
     }
 
-    boolean isManager() {
-        return manager;
+    boolean is(NodeKindSource.Kind expected) {
+        return kind.equals(expected.name());
     }
 
     Frames.Frame read() throws IOException {

@@ -17,7 +17,6 @@ import org.skep.client.terminal.UserInput;
 import org.skep.client.terminal.UserTerminal;
 import org.skep.shell.frames.ClientRequest;
 import org.skep.shell.frames.Frames;
-import org.skep.shell.line.ShellLine;
 import org.skep.shell.remote.ClientPaths;
 
 /**
@@ -25,8 +24,10 @@ import org.skep.shell.remote.ClientPaths;
  *
  * @param hosts the addresses, separated by commas
  * @param allowedPaths the paths that the daemon may use, besides those of the command
+ * @param allowedVariables the same for variables
  */
-public record RemoteCommand(String hosts, SshConfig config, List<Path> allowedPaths, UserTerminal terminal) {
+public record RemoteCommand(
+        String hosts, SshConfig config, List<Path> allowedPaths, List<String> allowedVariables, UserTerminal terminal) {
 
     private static final int DEFAULT_PORT = 8022;
 
@@ -44,12 +45,13 @@ public record RemoteCommand(String hosts, SshConfig config, List<Path> allowedPa
         UserInput input = new UserInput(terminal, batchFile);
         Path workingDirectory = Path.of("").toAbsolutePath();
         Map<String, String> environment = config.account().environment();
-        ClientVariables variables = new ClientVariables(environment);
+        ClientVariables variables = new ClientVariables(environment, input);
+        variables.permitNamesIn(String.join(" ", words) + " " + String.join(" ", allowedVariables));
         NamedCommands commands = new NamedCommands(words, workingDirectory, environment);
         ServedPaths paths =
                 new ServedPaths(commands, workingDirectory, config.account().home(), allowedPaths, input);
         try (SshDialer dialer = new SshDialer(config, input)) {
-            NodeConnection connection = new NodeSelector(dialer).connect(resolved);
+            NodeConnection connection = new HostSelector(dialer).connect(resolved);
             boolean hasScreen = terminal.hasScreen() && batchFile.isEmpty();
             connection.send(
                     Frames.REQUEST,
@@ -57,8 +59,14 @@ public record RemoteCommand(String hosts, SshConfig config, List<Path> allowedPa
             if (hasScreen) {
                 terminal.onResize(() -> connection.send(Frames.WINDOW, terminal.size()));
             }
-            try (CallHandler calls = new CallHandler(connection, paths, variables, input)) {
-                return new FrameLoop(connection, terminal, input, calls, commands).run(words.isEmpty());
+            try (CallHandler calls = new CallHandler(connection, paths, variables)) {
+                return new FrameLoop(
+                                connection,
+                                terminal,
+                                input,
+                                calls,
+                                variables.scanner().andThen(commands::onInput))
+                        .run(words.isEmpty());
             } finally {
                 terminal.setMode(UserTerminal.Mode.NORMAL);
                 connection.close();
@@ -67,7 +75,7 @@ public record RemoteCommand(String hosts, SshConfig config, List<Path> allowedPa
     }
 
     private ClientRequest request(List<String> words, ClientVariables variables, boolean hasScreen, boolean typed) {
-        Map<String, String> sent = variables.forRequest(ShellLine.of(words));
+        Map<String, String> sent = variables.sentWithRequest();
         boolean windows = config.account().isWindows();
         sent.put(
                 "SKEP_PWD",

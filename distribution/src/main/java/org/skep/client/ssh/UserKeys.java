@@ -105,7 +105,8 @@ public final class UserKeys {
         }
         KeyFile keyFile = new KeyFile(file, algorithms);
         try {
-            Optional<PublicKey> listed = publicKeyOf(file);
+            // A key that cannot sign must not be offered, because a failed signature ends the login.
+            Optional<PublicKey> listed = publicKeyOf(file).filter(_ -> prompter.hasTerminal());
             PublicKey key = listed.isPresent() ? listed.get() : keyFile.load().getPublic();
             Stream<PublicKey> certificates = Stream.concat(
                             host.files("certificatefile").stream(), Stream.of(sibling(file, "-cert.pub")))

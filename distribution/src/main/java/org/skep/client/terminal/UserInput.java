@@ -47,6 +47,11 @@ public final class UserInput implements Prompter {
     }
 
     @Override
+    public boolean hasTerminal() {
+        return terminal.canPrompt();
+    }
+
+    @Override
     public Optional<String> ask(String text, boolean hidden) {
         if (!terminal.canPrompt()) {
             return Optional.empty();

@@ -8,20 +8,25 @@ import java.util.Map;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
-/** Creates tar archives of text files that only their owner can read. */
+/** Creates tar archives of text files. */
 public final class TextArchive {
 
     private TextArchive() {}
 
-    /** @param files the contents by path; a path that ends with a slash is a directory */
+    /** Only the owner can read the files. */
     public static byte[] of(Map<String, String> files) {
+        return of(files, 0600);
+    }
+
+    /** @param files the contents by path; a path that ends with a slash is a directory */
+    public static byte[] of(Map<String, String> files, int fileMode) {
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
         try (TarArchiveOutputStream tar = new TarArchiveOutputStream(archive, StandardCharsets.UTF_8.name())) {
             tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
             for (Map.Entry<String, String> file : files.entrySet()) {
                 byte[] content = file.getValue().getBytes(StandardCharsets.UTF_8);
                 TarArchiveEntry entry = new TarArchiveEntry(file.getKey());
-                entry.setMode(entry.isDirectory() ? 0700 : 0600);
+                entry.setMode(entry.isDirectory() ? 0755 : fileMode);
                 entry.setSize(content.length);
                 tar.putArchiveEntry(entry);
                 tar.write(content);

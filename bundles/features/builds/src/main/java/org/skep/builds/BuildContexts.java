@@ -97,6 +97,6 @@ record BuildContexts(ExtractedProject archive, Session session, String hint) {
         return SkepException.user(
                 "NO_CONTEXT",
                 "cannot build " + service + ": " + IoReasons.of(cause),
-                "the archive must contain the build context and the Dockerfile");
+                "the files that are sent to the node must include the build context and the Dockerfile");
     }
 }

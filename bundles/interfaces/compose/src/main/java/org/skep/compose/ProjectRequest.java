@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.skep.api.swarm.ServiceOption;
+import org.skep.compose.tree.Environment;
 
 /**
  * The options that select a project and control how the project is read.
@@ -17,7 +19,7 @@ import org.skep.api.swarm.ServiceOption;
  *     the standard file names in the directory or a parent directory
  * @param name the project or stack name; defaults to {@code COMPOSE_PROJECT_NAME}, then the {@code name} key, then the
  *     directory name
- * @param environment the user's environment variables
+ * @param environment looks up the user's environment variables
  * @param envFiles the files to read instead of the project's {@code .env}
  * @param profiles the active profiles, or {@code *} for all; defaults to {@code COMPOSE_PROFILES}
  * @param services the services that the user named; naming an inactive service activates that service's profiles
@@ -28,7 +30,7 @@ public record ProjectRequest(
         Optional<String> projectDirectory,
         List<String> files,
         Optional<String> name,
-        Map<String, String> environment,
+        Function<String, Optional<String>> environment,
         List<String> envFiles,
         Set<String> profiles,
         Set<String> services,
@@ -36,7 +38,6 @@ public record ProjectRequest(
 
     public ProjectRequest {
         files = List.copyOf(files);
-        environment = Map.copyOf(environment);
         envFiles = List.copyOf(envFiles);
         profiles = Set.copyOf(profiles);
         services = Set.copyOf(services);
@@ -49,7 +50,7 @@ public record ProjectRequest(
                 Optional.empty(),
                 files,
                 Optional.empty(),
-                environment,
+                Environment.of(environment)::get,
                 List.of(),
                 Set.of(),
                 Set.of(),

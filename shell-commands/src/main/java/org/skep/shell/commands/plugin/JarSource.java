@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 /** Reads a plug-in's jar from a file, a URL or a Maven repository, and checks the jar's digest. */
 final class JarSource {
 
-    static final String HELP = "JAR file on this host, URL, mvn:GROUP/ARTIFACT/VERSION, or '-' for standard input";
+    static final String HELP = "JAR file, URL, mvn:GROUP/ARTIFACT/VERSION, or '-' for standard input";
 
     private static final int MAX_SIZE = 64 << 20;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);

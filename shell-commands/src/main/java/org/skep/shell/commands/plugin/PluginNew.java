@@ -93,7 +93,7 @@ public final class PluginNew implements ShellCommand, Validatable {
                 entries.put(parent + "/", "");
             }
         });
-        return TextArchive.of(entries);
+        return TextArchive.of(entries, 0644);
     }
 
     private String writeOnClient(Map<String, String> files, RemoteClient client) {

@@ -9,10 +9,11 @@ import org.skep.control.Control;
 import org.skep.control.ManagerSummary;
 import org.skep.control.SwarmLifecycle;
 import org.skep.protocol.control.Managers;
+import org.skep.shell.feature.NodeKindSource;
 
-/** Describes this node and the managers for the shell's banner and status line. */
+/** Describes this node and the managers for the shell's banner and status line, and for remote clients. */
 @Component
-public final class SwarmStatusSource implements StatusSource {
+public final class SwarmStatusSource implements StatusSource, NodeKindSource {
 
     private final SwarmLifecycle swarm;
     private final Control control;
@@ -57,6 +58,15 @@ public final class SwarmStatusSource implements StatusSource {
             // A manager without a quorum is pending.
             case ACTIVE, PENDING -> status.manager() ? quorum(control.clusters().managers()) : List.of(worker(status));
         };
+    }
+
+    @Override
+    public Kind kind() {
+        SwarmLifecycle.Status status = swarm.membership();
+        if (!status.manager() && status.state() != SwarmLifecycle.State.LOCKED) {
+            return Kind.OTHER;
+        }
+        return status.state() == SwarmLifecycle.State.ACTIVE ? Kind.MANAGER : Kind.IMPAIRED_MANAGER;
     }
 
     private static String worker(SwarmLifecycle.Status status) {

@@ -54,7 +54,7 @@ public final class SwarmUpgrade implements ShellCommand, Validatable {
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE|-",
-            description = "The archive skep-VERSION.tar.gz on this host, or '-' for standard input")
+            description = "The archive skep-VERSION.tar.gz, or '-' for standard input")
     private String file;
 
     @Option(

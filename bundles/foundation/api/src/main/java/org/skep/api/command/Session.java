@@ -34,7 +34,7 @@ public interface Session {
     /** Returns an environment variable that the client sent, such as {@code LANG} or {@code NO_COLOR}. */
     Optional<String> environment(String name);
 
-    /** Returns all environment variables that the client sent. {@code skep -H} sends only those that the user named. */
+    /** Returns all environment variables that the client sent. {@code skep -H} sends the others on request, by name. */
     default Map<String, String> environment() {
         return Map.of();
     }

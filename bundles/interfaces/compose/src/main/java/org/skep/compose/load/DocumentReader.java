@@ -9,6 +9,7 @@ import java.util.Set;
 import org.skep.api.file.IoReasons;
 import org.skep.compose.Sources;
 import org.skep.compose.mapping.ProjectKeys;
+import org.skep.compose.tree.Environment;
 import org.skep.compose.tree.ProblemCollector;
 import org.skep.compose.tree.SourceOrigin;
 import org.skep.compose.tree.SourcePosition;
@@ -32,7 +33,7 @@ record DocumentReader(Sources sources, String directory, ProblemCollector proble
     private static final String SERVICES = "services";
 
     /** @param path a resolved path, or {@link #STDIN} */
-    List<YamlNode> read(String path, String baseDirectory, Map<String, String> environment) {
+    List<YamlNode> read(String path, String baseDirectory, Environment environment) {
         return readRaw(path, baseDirectory, environment).stream()
                 .map(DocumentReader::upgradeVersion1)
                 .map(new NodeInterpolator(problems)::interpolate)
@@ -41,7 +42,7 @@ record DocumentReader(Sources sources, String directory, ProblemCollector proble
     }
 
     /** Reads the documents without interpolation or conversion. */
-    List<YamlNode> readRaw(String path, String baseDirectory, Map<String, String> environment) {
+    List<YamlNode> readRaw(String path, String baseDirectory, Environment environment) {
         SourceOrigin origin = new SourceOrigin(displayPath(path), baseDirectory, environment);
         SourcePosition wholeFile = new SourcePosition(origin, 0, 0);
         try {

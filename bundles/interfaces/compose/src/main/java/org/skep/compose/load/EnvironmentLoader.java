@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.skep.compose.schema.ReferencedFiles;
 import org.skep.compose.schema.ValuePath;
+import org.skep.compose.tree.Environment;
 import org.skep.compose.tree.SourceOrigin;
 import org.skep.compose.variable.EnvFileParser;
 
@@ -25,7 +26,7 @@ record EnvironmentLoader(ReferencedFiles referencedFiles) {
      * @param where supplies the project directory (the directory of this value's origin), and the position at which
      *     errors are reported
      */
-    Map<String, String> load(Map<String, String> userEnvironment, List<String> files, ValuePath where) {
+    Environment load(Environment userEnvironment, List<String> files, ValuePath where) {
         Map<String, String> variables = new HashMap<>();
         List<String> paths = !files.isEmpty()
                 ? files
@@ -39,7 +40,6 @@ record EnvironmentLoader(ReferencedFiles referencedFiles) {
                     .ifPresent(content -> variables.putAll(
                             EnvFileParser.read(origin, content, /* raw= */ false, variables, where.problems())));
         }
-        variables.putAll(userEnvironment);
-        return variables;
+        return userEnvironment.withDefaults(Environment.of(variables));
     }
 }

@@ -3,12 +3,12 @@ package org.skep.compose.load;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.skep.compose.Sources;
 import org.skep.compose.mapping.ProjectKeys;
 import org.skep.compose.schema.ReferencedFiles;
 import org.skep.compose.schema.ValuePath;
+import org.skep.compose.tree.Environment;
 import org.skep.compose.tree.ProblemCollector;
 import org.skep.compose.tree.YamlNode;
 
@@ -35,8 +35,7 @@ final class FileMerger {
      * @param includeChain the chain of files that include these files
      * @return empty if no file can be read
      */
-    Optional<YamlNode> load(
-            List<String> files, String directory, Map<String, String> environment, List<String> includeChain) {
+    Optional<YamlNode> load(List<String> files, String directory, Environment environment, List<String> includeChain) {
         Optional<YamlNode> merged = Optional.empty();
         for (String file : files) {
             for (YamlNode document : documentReader.read(file, directory, environment)) {

@@ -3,11 +3,11 @@ package org.skep.compose.load;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.skep.compose.ProjectRequest;
 import org.skep.compose.Sources;
+import org.skep.compose.tree.Environment;
 
 /**
  * The Compose files of a project.
@@ -32,7 +32,7 @@ record FileSet(List<String> files, String directory) {
      *
      * @param environment the variables, which may include {@code COMPOSE_FILE}
      */
-    static Optional<FileSet> find(ProjectRequest request, Map<String, String> environment, Sources sources) {
+    static Optional<FileSet> find(ProjectRequest request, Environment environment, Sources sources) {
         List<String> names = request.files().isEmpty() ? fromVariable(environment) : request.files();
         Optional<FileSet> found = names.isEmpty()
                 ? findDefaultFiles(request.start(), sources)
@@ -41,9 +41,9 @@ record FileSet(List<String> files, String directory) {
                 request.projectDirectory().isEmpty() ? fileSet : new FileSet(fileSet.files(), request.start()));
     }
 
-    private static List<String> fromVariable(Map<String, String> environment) {
-        String files = environment.getOrDefault(COMPOSE_FILE_VARIABLE, "");
-        String separator = environment.getOrDefault(SEPARATOR_VARIABLE, ":");
+    private static List<String> fromVariable(Environment environment) {
+        String files = environment.get(COMPOSE_FILE_VARIABLE).orElse("");
+        String separator = environment.get(SEPARATOR_VARIABLE).orElse(":");
         return files.isEmpty() ? List.of() : List.of(files.split(Pattern.quote(separator)));
     }
 

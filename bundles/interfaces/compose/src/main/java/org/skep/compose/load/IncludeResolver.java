@@ -15,6 +15,7 @@ import org.skep.compose.schema.SchemaKey;
 import org.skep.compose.schema.StringListParser;
 import org.skep.compose.schema.ValueParser;
 import org.skep.compose.schema.ValuePath;
+import org.skep.compose.tree.Environment;
 import org.skep.compose.tree.SourceOrigin;
 import org.skep.compose.tree.SourcePosition;
 import org.skep.compose.tree.YamlNode;
@@ -113,8 +114,7 @@ record IncludeResolver(FileMerger fileMerger, EnvironmentLoader environmentLoade
         List<String> envFiles = include.envFiles.stream()
                 .flatMap(path -> where.resolve(path).stream())
                 .toList();
-        Map<String, String> environment =
-                environmentLoader.load(origin.environment(), envFiles, whereInIncludedProject);
+        Environment environment = environmentLoader.load(origin.environment(), envFiles, whereInIncludedProject);
         return fileMerger.load(files, directory, environment, includeChain);
     }
 }

@@ -1,7 +1,6 @@
 package org.skep.compose.load;
 
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,6 +17,7 @@ import org.skep.compose.Sources;
 import org.skep.compose.mapping.ProjectDraft;
 import org.skep.compose.schema.ReferencedFiles;
 import org.skep.compose.schema.ValuePath;
+import org.skep.compose.tree.Environment;
 import org.skep.compose.tree.ProblemCollector;
 import org.skep.compose.tree.SourceOrigin;
 import org.skep.compose.tree.SourcePosition;
@@ -72,29 +72,29 @@ public final class ProjectLoader {
 
     private <T> T read(boolean deploying, BiFunction<ProjectDraft, YamlNode, T> resultBuilder) {
         ReferencedFiles referencedFiles = new ReferencedFiles(sources);
+        Environment userEnvironment = request.environment()::apply;
         EnvironmentLoader environmentLoader = new EnvironmentLoader(referencedFiles);
         List<String> envFiles = (request.envFiles().isEmpty()
-                        ? splitList(request.environment().get(ENV_FILES_VARIABLE))
+                        ? splitList(userEnvironment.get(ENV_FILES_VARIABLE))
                         : request.envFiles())
                 .stream().map(this::resolveUserPath).toList();
         // Load the environment before searching for Compose files, because the .env file in the directory where the
         // search starts may set COMPOSE_FILE.
-        Map<String, String> initialEnvironment = request.files().isEmpty()
-                ? environmentLoader.load(
-                        request.environment(), envFiles, rootPath(request.start(), request.environment()))
-                : request.environment();
+        Environment initialEnvironment = request.files().isEmpty()
+                ? environmentLoader.load(userEnvironment, envFiles, rootPath(request.start(), userEnvironment))
+                : userEnvironment;
         Optional<FileSet> found = FileSet.find(request, initialEnvironment, sources);
         FileSet fileSet = found.orElse(new FileSet(List.of(), request.start()));
         ValuePath where = rootPath(fileSet.directory(), initialEnvironment);
         if (found.isEmpty()) {
             where.error("no compose.yaml found in this directory or its parents");
         }
-        Map<String, String> environment = new HashMap<>(environmentLoader.load(initialEnvironment, envFiles, where));
-        String name = resolveName(fileSet, environment);
+        Environment withoutName = environmentLoader.load(initialEnvironment, envFiles, where);
+        String name = resolveName(fileSet, withoutName);
         if (!NAME_PATTERN.matcher(name).matches()) {
             where.error(ProblemCollector.quote(name) + " is not a valid project name: use letters, digits, - and _");
         }
-        environment.put(NAME_VARIABLE, name);
+        Environment environment = Environment.of(Map.of(NAME_VARIABLE, name)).withDefaults(withoutName);
         Set<String> profiles = request.profiles().isEmpty()
                 ? Set.copyOf(splitList(environment.get(PROFILES_VARIABLE)))
                 : request.profiles();
@@ -104,11 +104,11 @@ public final class ProjectLoader {
         return resultBuilder.apply(
                 draft,
                 new FileMerger(sources, request.directory(), problems)
-                        .load(fileSet.files(), fileSet.directory(), Map.copyOf(environment), List.of())
+                        .load(fileSet.files(), fileSet.directory(), environment, List.of())
                         .orElse(emptyDocument));
     }
 
-    private ValuePath rootPath(String directory, Map<String, String> environment) {
+    private ValuePath rootPath(String directory, Environment environment) {
         return ValuePath.root(new SourcePosition(new SourceOrigin(directory, directory, environment), 0, 0), problems);
     }
 
@@ -116,13 +116,14 @@ public final class ProjectLoader {
         return Path.of(request.directory()).resolve(path).normalize().toString();
     }
 
-    private static List<String> splitList(String list) {
-        return list == null || list.isBlank() ? List.of() : List.of(list.strip().split("\\s*,\\s*"));
+    private static List<String> splitList(Optional<String> value) {
+        String list = value.orElse("");
+        return list.isBlank() ? List.of() : List.of(list.strip().split("\\s*,\\s*"));
     }
 
-    private String resolveName(FileSet fileSet, Map<String, String> environment) {
+    private String resolveName(FileSet fileSet, Environment environment) {
         return request.name()
-                .or(() -> Optional.ofNullable(environment.get(NAME_VARIABLE)).filter(name -> !name.isEmpty()))
+                .or(() -> environment.get(NAME_VARIABLE).filter(name -> !name.isEmpty()))
                 .or(() -> RequestMemory.current().releaseAfter(() -> nameInFiles(fileSet, environment)))
                 .orElseGet(() -> nameFromDirectory(fileSet.directory()));
     }
@@ -131,7 +132,7 @@ public final class ProjectLoader {
      * Reads only the {@code name} key, because the project name must be known before the rest of the files is
      * interpolated. Problems are ignored here; the full read reports them.
      */
-    private Optional<String> nameInFiles(FileSet fileSet, Map<String, String> environment) {
+    private Optional<String> nameInFiles(FileSet fileSet, Environment environment) {
         ProblemCollector ignoredProblems = new ProblemCollector();
         DocumentReader documentReader = new DocumentReader(sources, request.directory(), ignoredProblems);
         return fileSet.files().stream()

@@ -20,6 +20,7 @@ import org.skep.compose.Dialect;
 import org.skep.compose.Service;
 import org.skep.compose.SwarmNames;
 import org.skep.compose.schema.ValuePath;
+import org.skep.compose.tree.Environment;
 import org.skep.compose.tree.ProblemCollector;
 import org.skep.compose.tree.SourceOrigin;
 import org.skep.compose.variable.EnvFileParser;
@@ -159,8 +160,8 @@ final class ComposeServiceDraft {
         Map<String, Variable> complete = new LinkedHashMap<>();
         for (EnvFileKeys.Entry file : envFiles) {
             if (file.required() || project.referencedFiles().exists(file.path(), file.where())) {
-                Map<String, String> visibleVariables = values(environment);
-                visibleVariables.putAll(file.where().origin().environment());
+                Environment visibleVariables =
+                        file.where().origin().environment().withDefaults(Environment.of(values(environment)));
                 Map<String, String> earlier = values(complete);
                 readEnvFile(file.path(), file.raw(), file.where(), visibleVariables, earlier)
                         .forEach((key, value) -> {
@@ -192,11 +193,7 @@ final class ComposeServiceDraft {
     }
 
     private Map<String, String> readEnvFile(
-            String path,
-            boolean raw,
-            ValuePath where,
-            Map<String, String> visibleVariables,
-            Map<String, String> earlier) {
+            String path, boolean raw, ValuePath where, Environment visibleVariables, Map<String, String> earlier) {
         SourceOrigin origin = new SourceOrigin(path, where.origin().directory(), visibleVariables);
         return project.referencedFiles()
                 .read(path, MAX_ENV_FILE_SIZE, where)

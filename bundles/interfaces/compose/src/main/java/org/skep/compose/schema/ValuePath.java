@@ -62,7 +62,7 @@ public record ValuePath(ValuePath parent, String name, SourcePosition position, 
      * {@code ~} is the user's home directory. If the path is invalid, reports an error and returns empty.
      */
     public Optional<String> resolve(String path) {
-        String home = origin().environment().getOrDefault("HOME", "~");
+        String home = origin().environment().get("HOME").orElse("~");
         String expanded = path.equals("~") || path.startsWith("~/") ? home + path.substring(1) : path;
         try {
             return Optional.of(

@@ -117,8 +117,8 @@ public final class EnvFileParser {
             readRestOfLine();
         } else if (!nameOnly) {
             put(name, readValue(position));
-        } else if (origin.environment().containsKey(name)) {
-            put(name, origin.environment().get(name));
+        } else {
+            origin.environment().get(name).ifPresent(value -> put(name, value));
         }
     }
 
@@ -237,7 +237,7 @@ public final class EnvFileParser {
     }
 
     private String lookUp(String name) {
-        String value = origin.environment().getOrDefault(name, variables.get(name));
+        String value = origin.environment().get(name).orElse(variables.get(name));
         substitutedLength += value == null ? 0 : value.length();
         ParserMemory.reserve(value == null ? 0 : (long) ParserMemory.BYTES_PER_CHARACTER * value.length());
         return value;

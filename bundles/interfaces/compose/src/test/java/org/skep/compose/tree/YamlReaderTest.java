@@ -17,7 +17,7 @@ import org.skep.compose.tree.YamlNode.Sequence;
 
 class YamlReaderTest {
 
-    private static final SourceOrigin ORIGIN = new SourceOrigin("compose.yaml", "/", Map.of());
+    private static final SourceOrigin ORIGIN = new SourceOrigin("compose.yaml", "/", Environment.of(Map.of()));
 
     /** Valid and invalid lines of YAML, separated by semicolons. */
     private static final List<String> LINES =

@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.skep.compose.tree.Environment;
 import org.skep.compose.tree.ProblemCollector;
 import org.skep.compose.tree.SourceOrigin;
 import org.skep.compose.tree.SourcePosition;
@@ -23,7 +24,8 @@ class MutatedInputTest {
 
     private static final int RUNS = Integer.getInteger("skep.fuzz.runs", 10_000);
     private static final long SEED = Long.getLong("skep.fuzz.seed", 1);
-    private static final SourceOrigin ORIGIN = new SourceOrigin("vars", "/", Map.of("SET", "value", "EMPTY", ""));
+    private static final SourceOrigin ORIGIN =
+            new SourceOrigin("vars", "/", Environment.of(Map.of("SET", "value", "EMPTY", "")));
     private static final String ENV_FILE =
             "# comment\nexport A = a #b\nB: \"x\\n\\0101\n${A:-{}}\" C=1\nD='$A\\''\nSET\nE=${B}${NONE:+$A}\n";
     private static final String TEXT = "a $$ $SET ${SET} ${NONE:-${EMPTY:+x}{\"a\":1}} ${SET:?why} ${NONE-}";
@@ -117,8 +119,7 @@ class MutatedInputTest {
     private static String resultOrError(String text) {
         try {
             SourcePosition at = new SourcePosition(ORIGIN, 1, 1);
-            return Interpolation.expand(
-                    text, new WarningVariableSource(ORIGIN.environment()::get, at, new ProblemCollector()));
+            return Interpolation.expand(text, new WarningVariableSource(ORIGIN::variable, at, new ProblemCollector()));
         } catch (BadTemplateException e) {
             return e.getMessage();
         }

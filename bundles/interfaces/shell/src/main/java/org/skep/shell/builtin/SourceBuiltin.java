@@ -120,8 +120,8 @@ final class SourceBuiltin implements Builtin {
             return Variables.NONE;
         }
         List<String> all = new ArrayList<>();
-        variableFiles.forEach(name -> all.addAll(
-                VariableFile.parse(name, session.readHidden(name, EnvFile.MAX_SIZE), session.environment())));
+        variableFiles.forEach(name ->
+                all.addAll(VariableFile.parse(name, session.readHidden(name, EnvFile.MAX_SIZE), session::environment)));
         all.addAll(assignments);
         return Variables.parse(all, session::environment);
     }

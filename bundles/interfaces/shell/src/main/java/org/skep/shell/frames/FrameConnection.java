@@ -86,7 +86,6 @@ public final class FrameConnection implements Runnable {
             switch (frame.kind()) {
                 case Frames.INPUT -> in.onInput(frame.content());
                 case Frames.CALL -> session.onReply(frame.content());
-                case Frames.VARIABLE -> session.onVariable(new String(frame.content(), StandardCharsets.UTF_8));
                 case Frames.SIGNAL -> session.interrupt();
                 case Frames.WINDOW ->
                     session.resize(

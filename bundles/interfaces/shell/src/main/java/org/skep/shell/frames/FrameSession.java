@@ -91,14 +91,6 @@ public final class FrameSession {
         calls.onReply(reply);
     }
 
-    void onVariable(String assignment) {
-        String[] parts = assignment.split("=", 2);
-        if (parts.length == 2) {
-            remote.ifPresent(environment ->
-                    ClientEnvironment.of(Map.of(parts[0], parts[1])).forEach(environment::add));
-        }
-    }
-
     void interrupt() {
         interrupt.run();
     }

@@ -45,16 +45,11 @@ public final class Frames {
     /** To the client: the exit status. */
     public static final char EXIT = 'x';
 
-    /** To a remote client, as the first frame: {@link #MANAGER} if the node is a manager, and otherwise empty. */
+    /** To a remote client, as the first frame: the name of a {@code NodeKindSource.Kind}. */
     public static final char HELLO = 'h';
 
     /** To a remote client: a {@link ClientCall}. From the client: the reply. */
     public static final char CALL = 'c';
-
-    /** From a remote client: {@code NAME=VALUE}, for a variable that the request has only named. */
-    public static final char VARIABLE = 'v';
-
-    public static final String MANAGER = "manager";
 
     /** The largest content of any frame except a local client's request. */
     public static final int MAX_SIZE = ClientCall.CHUNK_SIZE + 64;

@@ -3,6 +3,8 @@ package org.skep.shell.line;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
@@ -30,7 +32,7 @@ public final class VariableFile {
     private VariableFile() {}
 
     /** Returns {@code NAME=VALUE} entries. A name without a value takes the value from the client, if it is set. */
-    public static List<String> parse(String file, byte[] content, Map<String, String> environment) {
+    public static List<String> parse(String file, byte[] content, Function<String, Optional<String>> environment) {
         String text;
         try {
             text = String.join("\n", TextLines.of(content));
@@ -57,7 +59,7 @@ public final class VariableFile {
         return space.lookingAt() ? space.end() : start;
     }
 
-    private static String value(Matcher entry, Map<String, String> environment) {
+    private static String value(Matcher entry, Function<String, Optional<String>> environment) {
         if (entry.group("plain") != null) {
             return entry.group("plain").stripLeading().split(" #", 2)[0].stripTrailing();
         }
@@ -69,7 +71,7 @@ public final class VariableFile {
                     .replaceAll(
                             found -> Matcher.quoteReplacement(ESCAPED.getOrDefault(found.group(1), found.group(1))));
         }
-        return environment.get(entry.group("name"));
+        return environment.apply(entry.group("name")).orElse(null);
     }
 
     private static SkepException invalid(String file, String reason) {

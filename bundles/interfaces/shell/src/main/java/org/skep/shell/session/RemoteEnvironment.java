@@ -5,52 +5,42 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
 import org.skep.shell.remote.RemoteClient;
 
-/**
- * The variables of a remote client. A user's environment holds credentials, so the client sends a value only after a
- * command or a file has named the variable.
- */
+/** The variables of a remote client. An environment holds credentials, so each value is requested when it is used. */
 public final class RemoteEnvironment {
 
-    /** Limits the heap for the values that a client sends. */
-    private static final int MAX_CHARACTERS = 1 << 20;
+    /** Limits the heap for the values of one session. */
+    private static final int MAX_CACHED_CHARACTERS = 1 << 20;
 
     private final RemoteClient client;
-    private final Set<String> withheld;
-    private final Map<String, String> values = new ConcurrentHashMap<>();
-    private int characters;
+    private final Set<String> names;
+    private final Map<String, String> cache = new ConcurrentHashMap<>();
+    private final AtomicLong characters = new AtomicLong();
 
-    /** @param withheld the names of the variables that are set, and whose values the client has not sent yet */
-    public RemoteEnvironment(RemoteClient client, Set<String> withheld) {
+    /** @param names the variables that are set on the client, and whose values the request lacks */
+    public RemoteEnvironment(RemoteClient client, Set<String> names) {
         this.client = client;
-        this.withheld = Set.copyOf(withheld);
+        this.names = Set.copyOf(names);
     }
 
     RemoteClient client() {
         return client;
     }
 
-    /** Accepts the value of a withheld variable. Past the size limit, each use requests the value again. */
-    public synchronized void add(String name, String value) {
-        if (withheld.contains(name) && characters + value.length() <= MAX_CHARACTERS) {
-            characters += value.length();
-            values.put(name, value);
-        }
-    }
-
-    Map<String, String> received() {
-        return Map.copyOf(values);
-    }
-
     Optional<String> get(String name) {
-        if (!withheld.contains(name) || values.containsKey(name)) {
-            return Optional.ofNullable(values.get(name));
+        if (!names.contains(name) || cache.containsKey(name)) {
+            return Optional.ofNullable(cache.get(name));
         }
         try {
-            return Optional.of(client.variable(name));
+            String value = client.variable(name);
+            if (characters.addAndGet(value.length()) <= MAX_CACHED_CHARACTERS) {
+                cache.put(name, value);
+            }
+            return Optional.of(value);
         } catch (IOException e) {
             throw SkepException.user(
                     "VARIABLE_UNREADABLE", "cannot read the client's variable " + name + ": " + IoReasons.of(e), "");

@@ -9,7 +9,6 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -183,9 +182,7 @@ public final class ShellSession implements LoginSession, RemoteSession {
 
     @Override
     public Map<String, String> environment() {
-        Map<String, String> all = new HashMap<>(environment);
-        state.remote.ifPresent(remote -> all.putAll(remote.received()));
-        return Map.copyOf(all);
+        return environment;
     }
 
     /** Makes the session use the files and the variables of a remote client. */

@@ -23,7 +23,6 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
-import org.osgi.service.condition.Condition;
 import org.skep.access.audit.Audit;
 import org.skep.access.keys.KeyFiles;
 import org.skep.access.users.FileUsers;
@@ -31,10 +30,10 @@ import org.skep.access.users.NodeUsers;
 import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
 import org.skep.api.node.NodeConfig;
-import org.skep.api.node.Roles;
 import org.skep.api.util.Threads;
 import org.skep.daemon.Daemon;
 import org.skep.http.HttpServer;
+import org.skep.shell.feature.NodeKindSource;
 import org.skep.shell.run.Shell;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,11 +58,8 @@ public final class SshServerComponent {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     volatile HttpServer http;
 
-    @Reference(
-            target = "(osgi.condition.id=" + Roles.MANAGER + ")",
-            cardinality = ReferenceCardinality.OPTIONAL,
-            policy = ReferencePolicy.DYNAMIC)
-    volatile Condition manager;
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    volatile NodeKindSource nodeKind;
 
     @Activate
     public SshServerComponent(
@@ -90,7 +86,10 @@ public final class SshServerComponent {
             return;
         }
         Path history = config.stateDir().resolve("history");
-        RemoteClientHandler remoteClients = new RemoteClientHandler(shell, audit, () -> manager != null);
+        RemoteClientHandler remoteClients = new RemoteClientHandler(
+                shell,
+                audit,
+                () -> Optional.ofNullable(nodeKind).map(NodeKindSource::kind).orElse(NodeKindSource.Kind.OTHER));
         Function<Optional<String>, SshChannelCommand> commandFactory = line -> {
             SshChannelCommand command = new SshChannelCommand(
                     shell,

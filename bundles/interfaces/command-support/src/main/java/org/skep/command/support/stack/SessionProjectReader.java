@@ -1,9 +1,7 @@
 package org.skep.command.support.stack;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -36,7 +34,7 @@ public record SessionProjectReader(
     /**
      * @param name the project name, or empty to take it from the files
      * @param directory the project directory, or {@code -} for standard input
-     * @param action the operation to run with the reader, which may be repeated
+     * @param action the operation to run with the reader
      */
     public <T> T read(
             Session session, String name, String directory, BiFunction<ComposeReader, ProjectRequest, T> action) {
@@ -57,35 +55,17 @@ public record SessionProjectReader(
             throw SkepException.user(
                     "FILE_FORBIDDEN", "reading files on this host requires the admin role", forbiddenHint);
         }
-        // A remote client sends a variable with the first file that names it, so the project is then read again.
-        while (true) {
-            Map<String, String> variables = session.environment();
-            try {
-                T result = action.apply(new ComposeReader(source, dialect), request(session, name, source, variables));
-                if (variables.equals(session.environment())) {
-                    return result;
-                }
-            } catch (SkepException e) {
-                if (variables.equals(session.environment())) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    private ProjectRequest request(Session session, String name, ProjectFiles source, Map<String, String> variables) {
-        Map<String, String> environment = new HashMap<>(variables);
-        environment.keySet().removeAll(CLIENT_VARIABLES);
-        return new ProjectRequest(
+        ProjectRequest request = new ProjectRequest(
                 source.directory(),
                 Optional.empty(),
                 posixNames(session, files(source)),
                 Optional.of(name).filter(value -> !value.isEmpty()),
-                environment,
+                variable -> CLIENT_VARIABLES.contains(variable) ? Optional.empty() : session.environment(variable),
                 posixNames(session, envFiles),
                 Set.copyOf(profiles),
                 Set.of(),
                 List.of());
+        return action.apply(new ComposeReader(source, dialect), request);
     }
 
     private static List<String> posixNames(Session session, List<String> names) {

@@ -15,9 +15,11 @@ import org.skep.api.util.Threads;
 import org.skep.client.ssh.HostKeyException;
 import org.skep.client.ssh.SshDialer;
 import org.skep.client.ssh.SshHost;
+import org.skep.shell.feature.NodeKindSource.Kind;
 
-/** Connects to the only host, or to the first of several hosts that responds as a manager. */
-record NodeSelector(SshDialer dialer) {
+/** Connects to the only host, or to the first of several hosts that responds as a manager. A manager without a
+ * quorum is the last choice. */
+record HostSelector(SshDialer dialer) {
 
     /** After this time, the next host is tried too. */
     private static final long HEAD_START_MILLIS = 1_000;
@@ -27,6 +29,7 @@ record NodeSelector(SshDialer dialer) {
                 new ExecutorCompletionService<>(task -> Threads.start("connect", task));
         Map<Future<SshDialer.Handshake>, SshHost> running = new HashMap<>();
         List<String> failures = new ArrayList<>();
+        List<NodeConnection> impaired = new ArrayList<>();
         Iterator<SshHost> remaining = hosts.iterator();
         while (remaining.hasNext() || !running.isEmpty()) {
             if (remaining.hasNext()) {
@@ -41,16 +44,24 @@ record NodeSelector(SshDialer dialer) {
             SshHost host = running.remove(done);
             try {
                 NodeConnection connection = new NodeConnection(dialer.login(result(done)));
-                if (hosts.size() == 1 || connection.isManager()) {
+                if (hosts.size() == 1 || connection.is(Kind.MANAGER)) {
+                    impaired.forEach(NodeConnection::close);
                     return connection;
                 }
-                connection.close();
-                failures.add(host + ": the node is not an active manager");
+                if (connection.is(Kind.IMPAIRED_MANAGER)) {
+                    impaired.add(connection);
+                } else {
+                    connection.close();
+                    failures.add(host + ": the node is not a manager");
+                }
             } catch (HostKeyException e) {
                 throw e;
             } catch (IOException e) {
                 failures.add(host + ": " + e.getMessage());
             }
+        }
+        if (!impaired.isEmpty()) {
+            return impaired.getFirst();
         }
         throw new IOException(
                 "cannot connect to " + (hosts.size() == 1 ? "" : "a manager:\n  ") + String.join("\n  ", failures));
