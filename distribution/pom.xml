@@ -354,7 +354,19 @@
     <dependency>
       <groupId>org.skep</groupId>
       <artifactId>org.skep.proxy</artifactId>
-      <scope>runtime</scope>
+    </dependency>
+    <!-- For skep-sandbox, which loads these classes from the Docker runtime's bundle -->
+    <dependency>
+      <groupId>com.github.docker-java</groupId>
+      <artifactId>docker-java-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.github.docker-java</groupId>
+      <artifactId>docker-java-transport-httpclient5</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.immutables</groupId>
+      <artifactId>value-annotations</artifactId>
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>

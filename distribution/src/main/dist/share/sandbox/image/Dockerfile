@@ -1,4 +1,4 @@
-# A host for "skep-sandbox start --containers". The sandbox mounts Skep itself into each container.
+# A host for "skep-sandbox start --containers". The sandbox copies Skep itself to a volume.
 FROM debian:13-slim
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \

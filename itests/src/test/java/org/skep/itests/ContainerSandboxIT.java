@@ -2,6 +2,7 @@ package org.skep.itests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.api.testing.Requirement.CURL;
+import static org.skep.api.testing.Requirement.OPENSSL;
 import static org.skep.api.testing.Requirement.POSTGRESQL;
 import static org.skep.api.testing.Requirement.PSYCOPG;
 import static org.skep.api.testing.Requirement.SANDBOX_IMAGE;
@@ -24,23 +25,31 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.testing.Requires;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.HostEngine;
+import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
-/** Tests {@code skep-sandbox start --containers} on a host whose ports are free, and that reaches no registry. */
+/**
+ * Tests {@code skep-sandbox start --containers} on hosts whose ports are free, and that reach no registry. The first
+ * host has the engine. The second host is the client of a remote engine.
+ */
 @LongTest
-@Requires({SANDBOX_IMAGE, POSTGRESQL, PSYCOPG, CURL})
+@Requires({SANDBOX_IMAGE, POSTGRESQL, PSYCOPG, CURL, OPENSSL})
 class ContainerSandboxIT {
 
     @RegisterExtension
-    static final VirtualHosts hosts = VirtualHosts.of(1).withEngines();
+    static final VirtualHosts hosts = VirtualHosts.of(2).withEngines();
 
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final String ENGINE_OBJECTS = "docker ps -aq; docker volume ls -q; docker network ls -q";
     private static final String CURL_COMMAND = "curl --noproxy '*' -fsSk --retry 5 ";
+    private static final String SSH = "ssh -F $TMPDIR/skep-sandbox-*/ssh_config node1 ";
     private static final String START_ONE_NODE =
             "skep-sandbox start --containers --nodes 1 --image skep-test-node; skep-sandbox load web:v1";
 
     private final Sandbox sandbox;
+    private final List<Path> hiddenFromEngine = new ArrayList<>();
+    private VirtualHost client = hosts.get(1);
+    private String variables = "";
     private String objectsBefore;
 
     ContainerSandboxIT() throws IOException {
@@ -57,6 +66,7 @@ class ContainerSandboxIT {
         engine.docker("run", "--name", "base", "skep-test-node", "rm", "/etc/apt/sources.list")
                 .expectSuccess();
         engine.docker("commit", "base", "debian:13-slim").expectSuccess();
+        hosts.get(2).engine().stop();
     }
 
     @BeforeEach
@@ -67,13 +77,20 @@ class ContainerSandboxIT {
 
     @AfterEach
     void removalLeavesOnlyTheObjectsOfTheUser() {
-        run("skep-sandbox rm");
+        try {
+            run("skep-sandbox rm");
+        } finally {
+            hiddenFromEngine.forEach(
+                    path -> hosts.get(1).run("umount", path.toString()).expectSuccess());
+        }
         assertThat(run(ENGINE_OBJECTS)).isEqualTo(objectsBefore);
         sandbox.assertLeftNothing();
     }
 
     @Test
-    void gettingStartedWorksAsWritten() throws IOException {
+    void gettingStartedWorksAsWrittenOnARemoteEngine() throws IOException {
+        String engine = "tcp://" + hosts.get(1).address() + ":2375";
+        useRemoteEngine("export DOCKER_HOST=" + engine, "--host", engine, "--tls=false");
         run(
                 "for image in python postgres; do sh itests/src/test/resources/org/skep/itests/cluster/shop-images $image; done");
         String guide = ManualCommands.between(ManualCommands.GETTING_STARTED, ManualCommands.SECOND_PART, "## Clean up")
@@ -89,7 +106,8 @@ class ContainerSandboxIT {
                 .isNotEqualTo(killed);
         assertThat(run("ss -Hltun | awk '{ print $5 }'").lines())
                 .isNotEmpty()
-                .allMatch(address -> address.startsWith("127."));
+                .allMatch(address -> address.matches("(\\[::ffff:)?127\\.0\\.0\\.1]?:\\d+"));
+        assertThat(run("docker ps --format '{{.Ports}}'")).isBlank();
 
         run("skep-sandbox restart node1 node2 node3");
         SwarmFixture.awaitValue(
@@ -98,6 +116,55 @@ class ContainerSandboxIT {
                 () -> Optional.of(run(CURL_COMMAND + "https://shop.localhost/"))
                         .filter(page -> page.contains("Honey: 1 ordered")));
         assertThat(onManager("skep node reboot --force node3")).contains("rebooted 1 node");
+    }
+
+    @Test
+    void usesTheRemoteEngineOfAContextWithTls() {
+        String address = hosts.get(1).address();
+        Path keys = hosts.get(1).home().resolve("certificates");
+        run("""
+                mkdir -p %s; cd $_
+                create() { openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$1 -keyout $1.key -out $1.pem "${@:2}"; }
+                create ca
+                create server -CA ca.pem -CAkey ca.key -addext subjectAltName=IP:%s
+                create client -CA ca.pem -CAkey ca.key
+                docker context create remote --docker host=tcp://%2$s:2376,ca=ca.pem,cert=client.pem,key=client.key
+                """.formatted(keys, address));
+        useRemoteEngine(
+                "docker context use remote >/dev/null 2>&1",
+                "--host=tcp://" + address + ":2376",
+                "--tlsverify",
+                "--tlscacert=" + keys.resolve("ca.pem"),
+                "--tlscert=" + keys.resolve("server.pem"),
+                "--tlskey=" + keys.resolve("server.key"));
+
+        // The engine's machine has a directory with the first path, but no directory with the second path.
+        for (Path directory : List.of(sandbox.root(), sandbox.root().resolve("home"))) {
+            assertThat(run("skep-sandbox start --containers --image skep-test-node --share " + directory
+                            + " || echo status $?"))
+                    .contains("cannot share '" + directory + "'", "cannot see this directory", "status 1");
+        }
+        startOneNode();
+
+        assertThat(onManager("skep service create --update-monitor 1s --no-resolve-image --name web"
+                        + " -p 8080:80 -p 8053:53/udp web:v1"))
+                .contains("is published at localhost:8080", "UDP ports require an engine on this machine");
+        assertThat(run(CURL_COMMAND + "localhost:8080")).startsWith("web v1");
+        assertThat(onManager("echo input | docker run -i --rm web:v1 sh -c 'cat; sleep 1; echo after the input'"))
+                .isEqualTo("input\nafter the input\n");
+        assertThat(run(CURL_COMMAND + "\"$(" + SSH + "ui 2>/dev/null)\"")).contains("<title>Skep");
+    }
+
+    @Test
+    void startNamesAMissingKernelFeature() {
+        run("""
+                printf '#!/bin/sh\\ncase $1 in -c) echo "no such expression" >&2; exit 1;; esac; exec /usr/sbin/nft "$@"' |
+                    docker run -i --name old-kernel skep-test-node install /dev/stdin /usr/local/sbin/nft
+                docker commit old-kernel old-kernel; docker rm old-kernel
+                """);
+
+        assertThat(run("skep-sandbox start --containers --nodes 1 --image old-kernel"))
+                .containsPattern("warning: overlay networks are unavailable on this host: .*nft");
     }
 
     @Test
@@ -117,7 +184,7 @@ class ContainerSandboxIT {
                 """);
         Files.writeString(project.resolve("variables"), "VERSION=mine\n");
         String enter = "cd '" + project + "'\n";
-        run(enter + START_ONE_NODE);
+        run(enter + START_ONE_NODE.replace("--containers", "--containers --share ."));
 
         assertThat(onManager(enter + "skep stack deploy app"))
                 .containsOnlyOnce("--share")
@@ -127,7 +194,9 @@ class ContainerSandboxIT {
         assertThat(onManager("skep task exec app_web.1 cat /text /run/secrets/text"))
                 .isEqualTo("VERSION=mine\n".repeat(2));
         assertThat(onManager("docker service ls")).contains("app_web");
-        assertThat(onManager(CURL_COMMAND + "\"$(skep ui)\"")).contains("<title>Skep");
+        assertThat(run(CURL_COMMAND + "\"$(" + SSH + "ui 2>/dev/null)\"")).contains("<title>Skep");
+        assertThat(run(enter + "echo 'echo from the batch' >batch; skep-sandbox ssh node1 source batch"))
+                .contains("from the batch");
     }
 
     @ParameterizedTest
@@ -155,23 +224,25 @@ class ContainerSandboxIT {
     }
 
     @Test
-    void backupSucceedsOnlyIfTheUserHasTheFile() {
-        startOneNode();
-        String backup = "echo long-enough-passphrase | skep swarm backup --passphrase-file - ";
+    void backupSucceedsOnlyIfTheUserHasTheFile() throws IOException {
+        Path shared = Files.createDirectory(sandbox.root().resolve("shared"));
         // The test runs as root, so only the group can differ from the daemon's.
-        run("chgrp 4321 $TMPDIR/skep-sandbox-*/exchange");
+        run("chgrp 4321 " + shared + "; skep-sandbox start --containers --nodes 1 --image skep-test-node --share " + shared);
+        String backup = "echo long-enough-passphrase | %s swarm backup --passphrase-file - %s";
 
-        assertThat(onManager(backup + "/var/tmp/backup || echo status $?"))
+        assertThat(run(backup.formatted(SSH, "/var/tmp/backup || echo status $?")))
                 .contains("only inside the node", "status 1");
-        assertThat(onManager(backup + "~/backup; stat -c %g ~/backup; rm ~/backup"))
-                .endsWith("4321\n");
+        run(backup.formatted(SSH, shared.resolve("backup")));
+        assertThat(Files.getAttribute(shared.resolve("backup"), "unix:gid")).isEqualTo(4321);
+        onManager(backup.formatted("skep", sandbox.root().resolve("backup")));
+        assertThat(sandbox.root().resolve("backup")).isNotEmptyFile();
     }
 
     @Test
     void restartReplacesThePortsOfAKilledPublisher() {
         startOneNode();
         onManager("skep service create -d --no-resolve-image --name old -p 8080:80 web:v1");
-        run("kill -9 $(pgrep -f '/sandbox/publish-port[s]$')");
+        run("kill -9 $(pgrep -f 'org.skep.sandbox.PortPublishe[r]')");
 
         run("skep-sandbox restart node1");
 
@@ -187,7 +258,7 @@ class ContainerSandboxIT {
         onManager("skep service create -d --no-resolve-image --name web -p 8080:80 web:v1");
 
         // An engine sends this signal when it stops. Unlike "docker stop", the signal leaves the restart policy active.
-        run("pkill -f '^perl /sandbox/forward-port'");
+        run("kill $(docker inspect --format {{.State.Pid}} $(docker ps -q --filter name=tcp-8080))");
         SwarmFixture.eventually(
                 "the port is closed",
                 () -> !run("docker ps -a --filter status=exited --filter name=tcp-8080 -q")
@@ -210,7 +281,7 @@ class ContainerSandboxIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"true", "flock $TMPDIR/skep-sandbox-* rm -r $TMPDIR/skep-sandbox-*"})
+    @ValueSource(strings = {"true", "rm -r $TMPDIR/skep-sandbox-*"})
     void removalCleansUpAfterKilledStart(String afterKill) {
         run("""
                 skep-sandbox start --containers --nodes 9 &
@@ -219,6 +290,19 @@ class ContainerSandboxIT {
                 """ + afterKill);
 
         assertThat(run(ENGINE_OBJECTS)).isNotEqualTo(objectsBefore);
+    }
+
+    /** Moves the client to the second host, and hides the client's files and Skep from the engine. */
+    private void useRemoteEngine(String selection, String... engineArguments) {
+        hosts.get(1).engine().restartWith(engineArguments);
+        for (Path path : List.of(
+                sandbox.root(), Distribution.built().home(), Distribution.sources().resolve("examples"))) {
+            hosts.get(1).run("mount", "-t", "tmpfs", "hidden", path.toString()).expectSuccess();
+            hiddenFromEngine.add(path);
+        }
+        client = hosts.get(2);
+        variables = selection;
+        objectsBefore = run(ENGINE_OBJECTS);
     }
 
     private void startOneNode() {
@@ -230,8 +314,8 @@ class ContainerSandboxIT {
     }
 
     private String run(String script) {
-        String setup = "exec 2>&1; export DOCKER_CONFIG=" + sandbox.root() + "\n";
-        return hosts.get(1)
+        String setup = "exec 2>&1; export DOCKER_CONFIG=" + sandbox.root() + "\n" + variables + "\n";
+        return client
                 .run(new byte[0], TIMEOUT, sandbox.command(setup + script))
                 .expectSuccess();
     }

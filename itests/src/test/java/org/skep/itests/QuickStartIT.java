@@ -132,7 +132,7 @@ class QuickStartIT {
         ProcessRunner.Result result =
                 sandbox.run("PATH=" + sandbox.root() + ":$PATH ./quickstart").expect(1);
 
-        assertThat(result.err()).contains("requires Linux, not Darwin", "virtual machine");
+        assertThat(result.err()).contains("require Linux, not Darwin", "--containers", "virtual machine");
         assertThat(result.out()).isEmpty();
     }
 

@@ -51,6 +51,8 @@ final class Sandbox implements AutoCloseable {
                 "SKEP_SANDBOX_DIR",
                 "-u",
                 "SKEP_STATE_DIR",
+                "-u",
+                "SKEP_HOST",
                 "HOME=" + home,
                 "TMPDIR=" + temporary,
                 "PATH=" + path,

@@ -8,10 +8,7 @@ import static org.skep.api.testing.Requirement.MOUNTS;
 
 import java.io.IOException;
 import java.net.BindException;
-import java.net.DatagramPacket;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -145,39 +142,6 @@ class SandboxIT {
     }
 
     @Test
-    void forwardsDatagramsToTheNodeThatListens() throws IOException {
-        int port = FreePort.next();
-        Files.createFile(sandbox.root().resolve("up-127.0.9.1"));
-        Files.createFile(sandbox.root().resolve("up-127.0.9.2"));
-        Path script = Distribution.unpack().home().resolve("share/sandbox/forward-port");
-        List<String> command = List.of(
-                "perl",
-                script.toString(),
-                "127.0.0.1",
-                port + "/udp",
-                sandbox.root().toString());
-        Process forwarder = new ProcessBuilder(command).start();
-        try (DatagramSocket node = new DatagramSocket(new InetSocketAddress("127.0.9.2", port));
-                DatagramSocket client = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            assertThat(forwarder.inputReader().readLine()).isEqualTo("ready");
-
-            client.send(new DatagramPacket(new byte[] {42}, 1, InetAddress.getLoopbackAddress(), port));
-            node.send(receive(node));
-
-            assertThat(receive(client).getData()).containsExactly(42);
-        } finally {
-            forwarder.destroy();
-        }
-    }
-
-    private static DatagramPacket receive(DatagramSocket socket) throws IOException {
-        DatagramPacket packet = new DatagramPacket(new byte[1], 1);
-        socket.setSoTimeout((int) TIMEOUT.toMillis());
-        socket.receive(packet);
-        return packet;
-    }
-
-    @Test
     void stoppedSandboxKeepsItsAddresses() throws IOException {
         sandbox.run("skep-sandbox start --nodes 1; skep-sandbox kill node1").expectSuccess();
 
@@ -202,10 +166,10 @@ class SandboxIT {
 
     @Test
     void failedStartNamesTheCauseAndLeavesNothing() {
-        assertThat(sandbox.run("JAVA_HOME=/missing skep-sandbox start")
+        assertThat(sandbox.run("SKEPD_OPTS=-XX:+Missing skep-sandbox start")
                         .expect(1)
                         .err())
-                .contains("node1 cannot start", "no Java found");
+                .contains("node1 cannot start", "Unrecognized VM option 'Missing'");
 
         sandbox.assertLeftNothing();
     }
@@ -248,6 +212,7 @@ class SandboxIT {
                 "start --node 3 | 2 | unknown option: node",
                 "start --image node | 2 | --image requires --containers",
                 "start --containers --share /etc | 1 | cannot share '/etc'",
+                "start --containers --share /missing | 1 | there is no such directory",
                 "load | 2 | requires the name of an image",
                 "kill | 2 | requires the name of a node",
                 "ls | 1 | run 'skep-sandbox start'"

@@ -26,6 +26,7 @@ public final class HostEngine {
     private final String cgroup;
     private String searchPath = System.getenv("PATH");
     private String configurationJson = "{" + CLASSIC_STORE + "}";
+    private List<String> extraArguments = List.of();
     private Process process;
 
     HostEngine(VirtualHost host, String cgroup) {
@@ -74,7 +75,7 @@ public final class HostEngine {
         try {
             Path configuration = host.home().resolve("daemon.json");
             Files.writeString(configuration, configurationJson);
-            List<String> dockerd = host.command(List.of(
+            List<String> dockerd = new ArrayList<>(List.of(
                     "env",
                     "PATH=" + searchPath,
                     "dockerd",
@@ -88,7 +89,8 @@ public final class HostEngine {
                     "native.cgroupdriver=cgroupfs",
                     "--cgroup-parent",
                     "/" + cgroup));
-            process = new ProcessBuilder(dockerd)
+            dockerd.addAll(extraArguments);
+            process = new ProcessBuilder(host.command(dockerd))
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(
                             host.home().resolve("dockerd.log").toFile()))
@@ -113,6 +115,12 @@ public final class HostEngine {
         stop();
         launch();
         awaitReady();
+    }
+
+    /** Restarts the engine with more arguments, which replace those of an earlier call. */
+    public void restartWith(String... arguments) {
+        extraArguments = List.of(arguments);
+        restart();
     }
 
     public void stop() {

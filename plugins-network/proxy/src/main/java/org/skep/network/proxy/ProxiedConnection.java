@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.Deque;
+import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,15 +17,13 @@ final class ProxiedConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProxiedConnection.class);
 
-    /** The number of ticks, about one second each, to wait for a backend before trying the next backend. */
-    private static final int CONNECT_TIMEOUT_TICKS = 3;
-
     private final SelectorLoop loop;
     private final ByteBuffer buffer;
     private final SocketChannel clientChannel;
     private final Deque<InetSocketAddress> backends;
     private final InetSocketAddress source;
     private final Consumer<ProxiedConnection> onClose;
+    private InetSocketAddress backend;
     private SocketChannel taskChannel;
     private SelectionKey clientKey;
     private SelectionKey taskKey;
@@ -55,7 +54,7 @@ final class ProxiedConnection {
     void connect() {
         connectTicks = 0;
         while (!backends.isEmpty()) {
-            InetSocketAddress backend = backends.remove();
+            backend = backends.remove();
             try {
                 taskChannel = SocketChannel.open();
                 if (source != null) {
@@ -74,9 +73,13 @@ final class ProxiedConnection {
         abort();
     }
 
+    boolean isConnectedToOtherThan(List<InetSocketAddress> allowed) {
+        return clientToTask != null && !allowed.contains(backend);
+    }
+
     /** Tries the next backend if the pending connection attempt has timed out. */
-    void tick() {
-        if (clientToTask == null && ++connectTicks > CONNECT_TIMEOUT_TICKS) {
+    void tick(int timeoutTicks) {
+        if (clientToTask == null && ++connectTicks > timeoutTicks) {
             close(taskChannel);
             connect();
         }

@@ -29,6 +29,9 @@ final class TcpProxyPort implements ProxyPort {
     private final RoundRobin roundRobin = new RoundRobin();
     private final Set<ProxiedConnection> connections = new HashSet<>();
 
+    /** The number of ticks, about one second each, to wait for a backend before trying the next backend. */
+    private int connectTimeoutTicks = 3;
+
     /** @param source the local address to connect to tasks from, or null for any */
     TcpProxyPort(
             SelectorLoop loop,
@@ -55,9 +58,20 @@ final class TcpProxyPort implements ProxyPort {
         roundRobin.setBackends(backends);
     }
 
+    TcpProxyPort withConnectTimeout(int ticks) {
+        connectTimeoutTicks = ticks;
+        return this;
+    }
+
+    void abortConnectionsExcept(List<InetSocketAddress> backends) {
+        List.copyOf(connections).stream()
+                .filter(connection -> connection.isConnectedToOtherThan(backends))
+                .forEach(ProxiedConnection::abort);
+    }
+
     @Override
     public void tick() {
-        List.copyOf(connections).forEach(ProxiedConnection::tick);
+        List.copyOf(connections).forEach(connection -> connection.tick(connectTimeoutTicks));
         if (key.isValid()) {
             key.interestOps(SelectionKey.OP_ACCEPT);
         }

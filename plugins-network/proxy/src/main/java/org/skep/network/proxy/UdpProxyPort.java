@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.time.Duration;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -45,6 +46,7 @@ final class UdpProxyPort implements ProxyPort {
 
     private final RoundRobin roundRobin = new RoundRobin();
     private Set<InetSocketAddress> servingBackends = Set.of();
+    private boolean resendsRefusedDatagrams;
 
     /** In access order, with the longest idle flow first. */
     private final Map<Client, Flow> flows = new LinkedHashMap<>(16, 0.75f, true);
@@ -76,6 +78,12 @@ final class UdpProxyPort implements ProxyPort {
             wildcardChannel.close();
             throw e;
         }
+    }
+
+    /** Sends a refused datagram to the next backend. Each flow then keeps its last datagram until the first reply. */
+    UdpProxyPort resendRefusedDatagrams() {
+        resendsRefusedDatagrams = true;
+        return this;
     }
 
     /**
@@ -171,7 +179,7 @@ final class UdpProxyPort implements ProxyPort {
                     flow = null;
                 }
                 if (flow == null) {
-                    flow = openFlow(client);
+                    flow = openFlow(client, roundRobin.nextCandidates());
                 }
                 if (flow != null) {
                     flow.send();
@@ -186,8 +194,8 @@ final class UdpProxyPort implements ProxyPort {
      * Opens a flow to the next backend. At the connection limit, first ends the longest idle flow. Returns null if
      * there is no backend, or no flow to end.
      */
-    private Flow openFlow(Client client) throws IOException {
-        InetSocketAddress backend = roundRobin.nextCandidates().peek();
+    private Flow openFlow(Client client, Deque<InetSocketAddress> candidates) throws IOException {
+        InetSocketAddress backend = candidates.poll();
         if (backend == null) {
             return null;
         }
@@ -199,6 +207,7 @@ final class UdpProxyPort implements ProxyPort {
             connectionLimit.tryAcquire();
         }
         Flow flow = new Flow(client, backend, DatagramChannel.open());
+        flow.fallbacks = resendsRefusedDatagrams ? candidates : null;
         flows.put(client, flow);
         flow.connect();
         return flow;
@@ -220,6 +229,11 @@ final class UdpProxyPort implements ProxyPort {
         private final DatagramChannel taskChannel;
         private long lastUsed = clock.getAsLong();
         private long lastReply = lastUsed;
+
+        /** The backends for a refused datagram, or null if the datagram is dropped. */
+        private Deque<InetSocketAddress> fallbacks;
+
+        private byte[] unanswered;
 
         Flow(Client client, InetSocketAddress backend, DatagramChannel taskChannel) {
             this.client = client;
@@ -249,11 +263,29 @@ final class UdpProxyPort implements ProxyPort {
 
         void send() {
             lastUsed = clock.getAsLong();
+            buffer.flip();
+            if (fallbacks != null) {
+                unanswered = new byte[buffer.remaining()];
+                buffer.get(0, unanswered);
+            }
             try {
-                taskChannel.write(buffer.flip());
+                taskChannel.write(buffer);
             } catch (IOException e) {
                 LOG.debug("Cannot send to a task", e);
-                end();
+                fail();
+            }
+        }
+
+        private void fail() {
+            end();
+            try {
+                Flow next = unanswered == null ? null : openFlow(client, fallbacks);
+                if (next != null) {
+                    buffer.clear().put(unanswered);
+                    next.send();
+                }
+            } catch (IOException e) {
+                LOG.debug("Cannot forward a datagram", e);
             }
         }
 
@@ -280,9 +312,11 @@ final class UdpProxyPort implements ProxyPort {
                 }
             } catch (IOException e) {
                 LOG.debug("Cannot receive from a task", e);
-                end();
+                fail();
                 return;
             }
+            fallbacks = null;
+            unanswered = null;
             markRecentlyUsed();
             lastUsed = clock.getAsLong();
             lastReply = lastUsed;

@@ -1,4 +1,4 @@
-package org.skep.sandbox;
+package org.skep.sandbox.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -45,13 +45,12 @@ class DeployNoticesTest {
     @ParameterizedTest
     @CsvSource({
         "/home/ann/app/data, false, ''",
-        "/home/ann/apple, true, ''",
         "/var/run/docker.sock, false, ''",
-        "/home/ann/apple, false, .*is read-only.*--share /home/ann/apple.*",
+        "/home/ann/apple, false, .*does not have the files.*--share /home/ann/apple.*",
         "/srv/data, true, .*does not have the files.*--share /srv/data.*"
     })
     void warnsAboutABindMountThatIsNotShared(String source, boolean readOnly, String warning) throws Exception {
-        Files.writeString(exchange.resolve("shares"), "ro /home/ann\nrw /home/ann/app\n");
+        Files.writeString(exchange.resolve("shares"), "/home/ann/app\n");
         ServiceSpec.Builder service = service("web");
         service.getTaskBuilder()
                 .getContainerBuilder()

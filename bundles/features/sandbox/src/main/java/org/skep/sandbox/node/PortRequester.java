@@ -1,4 +1,4 @@
-package org.skep.sandbox;
+package org.skep.sandbox.node;
 
 import java.io.IOException;
 import java.util.EnumSet;

@@ -1,4 +1,4 @@
-package org.skep.sandbox;
+package org.skep.sandbox.node;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,13 +83,10 @@ public final class DeployNotices implements DeployListener {
                 .filter(mount -> sandbox.hasContainers()
                         && mount.getType() == Mount.Type.BIND
                         && !NODE_PATH.matcher(mount.getSource()).matches())
-                .filter(mount -> !sandbox.shares(Path.of(mount.getSource()), !mount.getReadonly()))
                 .map(mount -> Path.of(mount.getSource()))
-                .map(source -> "the bind mount " + source
-                        + (sandbox.shares(source, /* writable= */ false)
-                                ? " is read-only"
-                                : " does not have the files of your machine")
-                        + "; " + Sandbox.shareHint(Files.isRegularFile(source) ? source.getParent() : source));
+                .filter(source -> !sandbox.shares(source))
+                .map(source -> "the bind mount " + source + " does not have the files of your machine; "
+                        + Sandbox.shareHint(Files.isRegularFile(source) ? source.getParent() : source));
     }
 
     private Stream<String> portWarnings(ServiceSpec service) {

@@ -1,4 +1,4 @@
-package org.skep.sandbox;
+package org.skep.sandbox.node;
 
 import java.nio.file.Path;
 import java.util.Optional;

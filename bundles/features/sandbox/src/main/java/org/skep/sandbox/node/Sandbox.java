@@ -1,4 +1,4 @@
-package org.skep.sandbox;
+package org.skep.sandbox.node;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,6 +20,7 @@ import org.skep.protocol.PortConfig;
 public record Sandbox(Path exchange, boolean runsProcesses) {
 
     static final String START_CONTAINERS = "\"skep-sandbox start --containers\"";
+    static final String FILES_HINT = "for the files of your machine, use \"skep-sandbox ssh\" instead of ssh";
 
     /** Whether the nodes are containers. */
     boolean hasContainers() {
@@ -27,10 +28,8 @@ public record Sandbox(Path exchange, boolean runsProcesses) {
     }
 
     /** Whether container nodes have this path of the user's machine. */
-    boolean shares(Path path, boolean writable) {
-        return lines("shares").stream()
-                .map(line -> line.split(" ", 2))
-                .anyMatch(share -> path.normalize().startsWith(share[1]) && (!writable || share[0].equals("rw")));
+    boolean shares(Path path) {
+        return lines("shares").stream().anyMatch(path.normalize()::startsWith);
     }
 
     static String shareHint(Path directory) {

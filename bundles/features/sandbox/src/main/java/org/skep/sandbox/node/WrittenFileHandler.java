@@ -1,4 +1,4 @@
-package org.skep.sandbox;
+package org.skep.sandbox.node;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,15 +30,15 @@ public final class WrittenFileHandler implements FileListener {
             return;
         }
         try {
-            if (!sandbox.shares(file.toRealPath(), /* writable= */ true)) {
+            if (!sandbox.shares(file.toRealPath())) {
                 throw SkepException.user(
                         "FILE_UNWRITABLE",
                         file + " is only inside the node, and \"skep-sandbox rm\" deletes the file",
-                        "write to the directory in which you started the sandbox, or use '-' as the file name");
+                        Sandbox.FILES_HINT);
             }
-            // The user has created the exchange directory.
+            // A shared directory usually belongs to the user.
             for (String id : List.of("unix:uid", "unix:gid")) {
-                Files.setAttribute(file, id, Files.getAttribute(sandbox.exchange(), id), LinkOption.NOFOLLOW_LINKS);
+                Files.setAttribute(file, id, Files.getAttribute(file.toRealPath().getParent(), id), LinkOption.NOFOLLOW_LINKS);
             }
         } catch (IOException e) {
             throw SkepException.resource(

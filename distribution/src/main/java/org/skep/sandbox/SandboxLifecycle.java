@@ -1,0 +1,148 @@
+package org.skep.sandbox;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Creates and removes a sandbox. */
+final class SandboxLifecycle {
+
+    private final Context context;
+    private final SandboxDirectory directory;
+    private final PublisherProcess publisher;
+
+    SandboxLifecycle(Context context) {
+        this.context = context;
+        this.directory = context.directory();
+        this.publisher = new PublisherProcess(context);
+    }
+
+    void start(StartOptions options) throws IOException, InterruptedException {
+        List<Path> shares = ContainerCreator.resolveShares(options.shares());
+        if (!options.containers() && !Programs.isLinux()) {
+            throw new SandboxException("process nodes require Linux: use 'skep-sandbox start --containers'");
+        }
+        Optional<Engine> engine =
+                options.containers() || options.dockerRuntime() ? Optional.of(connect(options)) : Optional.empty();
+        Optional<EngineObjects> objects =
+                engine.filter(_ -> options.containers()).map(found -> new EngineObjects(found, context));
+        directory.createPrivate(directory.path());
+        if (directory.hasOtherFiles()) {
+            throw new SandboxException("cannot start a sandbox in " + directory.path()
+                    + ": the directory is not empty; set SKEP_SANDBOX_DIR to a new directory");
+        }
+        try (FileChannel _ = directory.lock()) {
+            if (directory.hasSandbox() || hasProcesses() || (objects.isPresent() && objects.get().exist())) {
+                throw new SandboxException("a sandbox already exists in " + directory.path()
+                        + ": remove it with 'skep-sandbox rm', or set SKEP_SANDBOX_DIR");
+            }
+            try {
+                create(options, engine.map(Engine::endpoint), objects, shares);
+            } catch (IOException | InterruptedException | RuntimeException e) {
+                Thread.interrupted();
+                try {
+                    delete(objects);
+                } catch (IOException removal) {
+                    System.err.println("skep-sandbox: " + SandboxException.describe(removal));
+                }
+                throw e;
+            }
+        }
+    }
+
+    private void create(
+            StartOptions options, Optional<EngineEndpoint> engine, Optional<EngineObjects> objects, List<Path> shares)
+            throws IOException, InterruptedException {
+        String image = "";
+        if (objects.isPresent()) {
+            System.err.println(
+                    "The nodes are privileged containers, so they do not protect this machine from untrusted images.");
+            image = new NodeImage(objects.get().engine(), context).prepare(options.image());
+        } else if (engine.isEmpty()) {
+            System.err.println("""
+                    Tasks run as your own processes, without isolation, and can change your files. Images are ignored.
+                    To run images, use 'skep-sandbox start --containers'.""");
+        }
+        directory.save(new Settings(options.nodes(), engine, image, 0, ""));
+        publisher.start();
+        Settings settings = directory.settings();
+        if (objects.isPresent()) {
+            settings = new ContainerCreator(objects.get(), image).create(settings, shares);
+        } else {
+            new ProcessNodes(context, settings).create();
+        }
+        Sandbox sandbox = new Sandbox(context);
+        sandbox.powerOn(settings.nodes());
+        new SwarmCreator(context, settings, sandbox.nodes()).create();
+        sandbox.list();
+    }
+
+    private Engine connect(StartOptions options) throws IOException, InterruptedException {
+        String option = options.containers() ? "--containers" : "--runtime docker";
+        Engine engine = userEngine();
+        if (!options.containers() && !engine.endpoint().isLocal()) {
+            throw new SandboxException(option + " requires an engine on this machine, not "
+                    + engine.endpoint().host() + ": use --containers, unset DOCKER_HOST, or change the context");
+        }
+        try {
+            engine.call("use Docker", docker -> docker.pingCmd().exec());
+        } catch (SandboxException e) {
+            throw new SandboxException(
+                    e.getMessage() + "; " + option + " requires a running engine: start Docker, or set DOCKER_HOST", e);
+        }
+        return engine;
+    }
+
+    private Engine userEngine() throws IOException {
+        return new Engine(new DockerConfig(System.getenv()).endpoint(directory.path()), context.timeout());
+    }
+
+    void remove() throws IOException, InterruptedException {
+        boolean existed = directory.exists();
+        if (existed && directory.hasOtherFiles()) {
+            throw new SandboxException(
+                    directory.path() + " is not a sandbox, so nothing was removed: check SKEP_SANDBOX_DIR");
+        }
+        try (FileChannel _ = existed ? directory.lock() : null) {
+            Optional<Settings> settings = directory.findSettings();
+            Optional<EngineObjects> objects = settings.isEmpty()
+                    ? findOrphans()
+                    : settings.filter(Settings::hasContainers)
+                            .flatMap(Settings::engine)
+                            .map(endpoint -> new EngineObjects(new Engine(endpoint, context.timeout()), context));
+            existed = existed || objects.isPresent() || hasProcesses();
+            delete(objects);
+        }
+        System.out.println((existed ? "Removed the sandbox in " : "There is no sandbox in ") + directory.path() + ".");
+    }
+
+    /** A reboot can delete the directory, while the engine keeps the containers. */
+    private Optional<EngineObjects> findOrphans() throws InterruptedException {
+        try {
+            EngineObjects objects = new EngineObjects(userEngine(), context);
+            return objects.exist() ? Optional.of(objects) : Optional.empty();
+        } catch (IOException _) {
+            // A user of process nodes needs no engine.
+            return Optional.empty();
+        }
+    }
+
+    private boolean hasProcesses() {
+        return publisher.isRunning()
+                || (Programs.isLinux()
+                        && !new NodeProcesses(context).find(NodeProcesses.ALL_NODES).isEmpty());
+    }
+
+    private void delete(Optional<EngineObjects> objects) throws IOException, InterruptedException {
+        publisher.kill();
+        if (objects.isPresent()) {
+            objects.get().remove();
+        } else if (Programs.isLinux()) {
+            Settings unknown = new Settings(0, Optional.empty(), "", 0, "");
+            new ProcessNodes(context, directory.findSettings().orElse(unknown)).remove();
+        }
+        directory.delete();
+    }
+}
