@@ -56,7 +56,8 @@ final class ContainerCreator {
                 throw new SandboxException("cannot share '" + name + "': there is no such directory");
             }
             Path path = Path.of(name).toRealPath();
-            if (SYSTEM_PATH.matcher(path.toString()).matches() || path.toString().contains("\n")) {
+            if (SYSTEM_PATH.matcher(path.toString()).matches()
+                    || path.toString().contains("\n")) {
                 throw new SandboxException("cannot share '" + name
                         + "': the nodes need their own directory there; share another directory");
             }
@@ -75,8 +76,8 @@ final class ContainerCreator {
             binds.add(bind(share.toString()));
         }
         if (!shares.isEmpty()) {
-            System.err.println("The nodes share "
-                    + shares.stream().map(Path::toString).collect(Collectors.joining(", ")) + ".");
+            System.err.println(
+                    "The nodes share " + shares.stream().map(Path::toString).collect(Collectors.joining(", ")) + ".");
         }
         // A node's own DNS server is on its loopback interface, which builds and containers without networks cannot
         // reach. The nodes load kernel modules from the engine's machine, if that machine has the directory.
@@ -108,9 +109,10 @@ final class ContainerCreator {
             if (!runProbe(List.of(bind(share.toString())), "sh", "-c", "test -e \"$0\" && echo yes", marker.toString())
                     .orElse("")
                     .startsWith("yes")) {
-                throw new SandboxException("cannot share '" + share + "': the engine at "
-                        + engine.endpoint().host()
-                        + " cannot see this directory; add the directory to the engine's file sharing, or omit --share");
+                throw new SandboxException(
+                        "cannot share '" + share + "': the engine at "
+                                + engine.endpoint().host()
+                                + " cannot see this directory; add the directory to the engine's file sharing, or omit --share");
             }
         } finally {
             if (!marker.equals(share)) {
@@ -149,7 +151,10 @@ final class ContainerCreator {
     /** Nodes need fixed addresses, which the engine allows only in an explicit subnet. The first network finds one. */
     private String createNetwork(DockerClient docker) {
         Map<String, String> options = new HashMap<>();
-        Optional.ofNullable(docker.inspectNetworkCmd().withNetworkId("bridge").exec().getOptions())
+        Optional.ofNullable(docker.inspectNetworkCmd()
+                        .withNetworkId("bridge")
+                        .exec()
+                        .getOptions())
                 .map(bridge -> bridge.get(MTU_OPTION))
                 .ifPresent(mtu -> options.put(MTU_OPTION, mtu));
         CreateNetworkCmd create = docker.createNetworkCmd()
@@ -234,15 +239,18 @@ final class ContainerCreator {
                 .withPortBindings(ports)
                 .withMounts(mounts);
         String address = ContainerNodes.address(settings, node);
-        engine.call("create " + node, docker -> objects.container(
-                        docker, image, config, "sh", EngineObjects.INSTALLATION + "/share/sandbox/node-init")
-                .withName(objects.name(node))
-                .withHostName(node)
-                .withAliases(node)
-                .withIpv4Address(address)
-                .withExposedPorts(ports.stream().map(PortBinding::getExposedPort).toList())
-                .withEnv(variables)
-                .exec());
+        engine.call(
+                "create " + node,
+                docker -> objects.container(
+                                docker, image, config, "sh", EngineObjects.INSTALLATION + "/share/sandbox/node-init")
+                        .withName(objects.name(node))
+                        .withHostName(node)
+                        .withAliases(node)
+                        .withIpv4Address(address)
+                        .withExposedPorts(
+                                ports.stream().map(PortBinding::getExposedPort).toList())
+                        .withEnv(variables)
+                        .exec());
     }
 
     private static PortBinding publish(int port, int target) {

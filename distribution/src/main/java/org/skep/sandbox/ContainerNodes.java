@@ -58,8 +58,10 @@ final class ContainerNodes implements Nodes {
         if (settings.network().isEmpty()) {
             throw new SandboxException("the start of the sandbox did not finish: run 'skep-sandbox rm'");
         }
-        ByteBuffer address = ByteBuffer.wrap(Inet4Address.ofLiteral(settings.network()).getAddress());
-        return InetAddress.getByAddress(address.putInt(0, address.getInt(0) + offset).array())
+        ByteBuffer address =
+                ByteBuffer.wrap(Inet4Address.ofLiteral(settings.network()).getAddress());
+        return InetAddress.getByAddress(
+                        address.putInt(0, address.getInt(0) + offset).array())
                 .getHostAddress();
     }
 
@@ -116,11 +118,13 @@ final class ContainerNodes implements Nodes {
     public void powerOff(List<String> nodes) throws IOException, InterruptedException {
         for (String node : running()) {
             if (nodes.contains(node)) {
-                engine.call("kill " + node, docker -> docker.killContainerCmd(objects.name(node))
-                        .exec());
+                engine.call(
+                        "kill " + node,
+                        docker -> docker.killContainerCmd(objects.name(node)).exec());
             }
         }
-        context.timeout().await("the nodes have stopped", () -> running().stream().noneMatch(nodes::contains));
+        context.timeout()
+                .await("the nodes have stopped", () -> running().stream().noneMatch(nodes::contains));
     }
 
     @Override

@@ -28,7 +28,8 @@ record DockerConfig(Map<String, String> variables) {
         Optional<String> host = variable("DOCKER_HOST").filter(value -> !isSandboxSocket(sandbox));
         String context = host.isPresent()
                 ? DEFAULT_CONTEXT
-                : variable("DOCKER_CONTEXT").orElse(read("config.json").path("currentContext").asText());
+                : variable("DOCKER_CONTEXT")
+                        .orElse(read("config.json").path("currentContext").asText());
         if (context.isEmpty() || context.equals(DEFAULT_CONTEXT)) {
             String certificates = variable("DOCKER_TLS_VERIFY")
                     .or(() -> variable("DOCKER_TLS"))
@@ -46,7 +47,8 @@ record DockerConfig(Map<String, String> variables) {
             throw new SandboxException("the Docker context '" + context + "' does not exist in " + directory()
                     + ": select another context with 'docker context use', or set DOCKER_HOST");
         }
-        Path certificates = directory().resolve("contexts/tls/" + id + "/docker").toAbsolutePath();
+        Path certificates =
+                directory().resolve("contexts/tls/" + id + "/docker").toAbsolutePath();
         return EngineEndpoint.of(endpoint.asText(), Files.isDirectory(certificates) ? certificates.toString() : "");
     }
 
@@ -78,10 +80,14 @@ record DockerConfig(Map<String, String> variables) {
     private JsonNode read(String name) throws IOException {
         Path file = directory().resolve(name);
         try {
-            return Files.exists(file) ? new ObjectMapper().readTree(Files.readAllBytes(file)) : MissingNode.getInstance();
+            return Files.exists(file)
+                    ? new ObjectMapper().readTree(Files.readAllBytes(file))
+                    : MissingNode.getInstance();
         } catch (JsonProcessingException e) {
             throw new SandboxException(
-                    "cannot read " + file + ": invalid JSON in line " + e.getLocation().getLineNr(), e);
+                    "cannot read " + file + ": invalid JSON in line "
+                            + e.getLocation().getLineNr(),
+                    e);
         }
     }
 

@@ -108,8 +108,9 @@ final class Engine {
                     .filter(header -> header.getKey().equalsIgnoreCase("Api-Version"))
                     .map(header -> header.getValue().getFirst())
                     .findFirst()
-                    .orElseThrow(() -> new SandboxException(endpoint.host() + " responds with status "
-                            + response.getStatusCode() + ", but not as an engine: check DOCKER_HOST and DOCKER_TLS_VERIFY"));
+                    .orElseThrow(() ->
+                            new SandboxException(endpoint.host() + " responds with status " + response.getStatusCode()
+                                    + ", but not as an engine: check DOCKER_HOST and DOCKER_TLS_VERIFY"));
             RemoteApiVersion newest = RemoteApiVersion.parseConfigWithDefault(reported);
             return newest.isGreater(MAX_VERSION) ? MAX_VERSION : newest;
         }
@@ -175,10 +176,12 @@ final class Engine {
     }
 
     List<Container> containers(String label) throws IOException, InterruptedException {
-        return call("list the containers", docker -> docker.listContainersCmd()
-                .withShowAll(true)
-                .withLabelFilter(List.of(label))
-                .exec());
+        return call(
+                "list the containers",
+                docker -> docker.listContainersCmd()
+                        .withShowAll(true)
+                        .withLabelFilter(List.of(label))
+                        .exec());
     }
 
     void removeContainers(String label) throws IOException, InterruptedException {

@@ -25,7 +25,8 @@ record EngineObjects(Engine engine, Context context) {
     private static final String LABEL = "org.skep.sandbox";
 
     Map<String, String> labels() {
-        return Map.of(LABEL, context.directory().uid() + ":" + context.directory().path());
+        return Map.of(
+                LABEL, context.directory().uid() + ":" + context.directory().path());
     }
 
     String labelFilter() {
@@ -66,8 +67,10 @@ record EngineObjects(Engine engine, Context context) {
 
     boolean exist() throws IOException, InterruptedException {
         return !engine.containers(labelFilter()).isEmpty()
-                || engine.call("list the volumes and networks", docker -> !volumes(docker).isEmpty()
-                        || !networks(docker).isEmpty());
+                || engine.call(
+                        "list the volumes and networks",
+                        docker ->
+                                !volumes(docker).isEmpty() || !networks(docker).isEmpty());
     }
 
     /** Repeats the removal, because the engine completes the requests of a start that was killed. */

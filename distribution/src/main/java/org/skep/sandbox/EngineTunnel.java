@@ -8,6 +8,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
@@ -58,7 +59,7 @@ final class EngineTunnel implements Closeable {
     static EngineTunnel open(Engine engine, int port, String container, int targetPort) throws IOException {
         return open(
                 engine,
-                new InetSocketAddress(AddressBlock.LOCALHOST, port),
+                new InetSocketAddress(InetAddress.ofLiteral(AddressBlock.LOCALHOST), port),
                 container,
                 "tcp://" + AddressBlock.LOCALHOST + ":" + targetPort);
     }
@@ -125,12 +126,14 @@ final class EngineTunnel implements Closeable {
 
     /** The relay is Docker's program for ssh://. Unlike socat, it ends with the server's output, but not earlier. */
     private void startRelay(OutputStream request, InputStream response) throws IOException, InterruptedException {
-        String id = engine.call("connect to " + container, docker -> docker.execCreateCmd(container)
-                .withCmd("docker", "--host", target, "system", "dial-stdio")
-                .withAttachStdin(true)
-                .withAttachStdout(true)
-                .exec()
-                .getId());
+        String id = engine.call(
+                "connect to " + container,
+                docker -> docker.execCreateCmd(container)
+                        .withCmd("docker", "--host", target, "system", "dial-stdio")
+                        .withAttachStdin(true)
+                        .withAttachStdout(true)
+                        .exec()
+                        .getId());
         request.write(("POST " + engine.versionPath() + "/exec/" + id + "/start HTTP/1.1\r\nHost: docker\r\n"
                         + "Connection: Upgrade\r\nUpgrade: tcp\r\n"
                         + "Content-Type: application/json\r\nContent-Length: 2\r\n\r\n{}")

@@ -41,7 +41,7 @@ public final class NodeForwarder {
             List<String> nodes = Files.readAllLines(nodesFile);
             // A node can still route a connection to a lost task, so each node gets several attempts.
             return Collections.nCopies(ATTEMPTS_PER_NODE, nodes).stream()
-.flatMap(List::stream)
+                    .flatMap(List::stream)
                     .map(address -> new InetSocketAddress(address, port.number()))
                     .toList();
         } catch (IOException e) {

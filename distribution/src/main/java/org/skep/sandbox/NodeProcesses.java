@@ -25,7 +25,8 @@ record NodeProcesses(Context context) {
 
     static final List<String> ALL_NODES = Settings.nodeNames(Settings.MAX_NODES);
 
-    private static final Pattern HAPROXY = Pattern.compile("(?s)^[^\\x00]*haproxy\\x00.*?\\x00-f\\x00(/dev/shm/[^/]+)/");
+    private static final Pattern HAPROXY =
+            Pattern.compile("(?s)^[^\\x00]*haproxy\\x00.*?\\x00-f\\x00(/dev/shm/[^/]+)/");
     private static final Pattern STATUS = Pattern.compile("(?s).*\\) (\\S) (\\d+)");
 
     /** The directory for a node's secrets. The name is short, because HAProxy limits the paths of its sockets there. */
@@ -41,8 +42,8 @@ record NodeProcesses(Context context) {
         }
         String variables = "\0" + read(pid, "environ");
         return nodes.stream()
-                .anyMatch(node ->
-                        variables.contains("\0" + VARIABLE + "=" + context.directory().resolve(node) + "\0"));
+                .anyMatch(node -> variables.contains(
+                        "\0" + VARIABLE + "=" + context.directory().resolve(node) + "\0"));
     }
 
     /** Includes descendants, because a program can overwrite its variables. */
@@ -93,7 +94,9 @@ record NodeProcesses(Context context) {
         // The first thread of a JVM is a zombie while its other threads still hold ports and locks.
         boolean hasEnded = !status.lookingAt()
                 || (status.group(1).equals("Z")
-                        && SandboxDirectory.entries(Path.of("/proc", pid, "task")).size() < 2);
+                        && SandboxDirectory.entries(Path.of("/proc", pid, "task"))
+                                        .size()
+                                < 2);
         return hasEnded ? Optional.empty() : Optional.of(status.group(2));
     }
 

@@ -69,8 +69,8 @@ public final class PortPublisher {
                 }
                 Thread.sleep(100);
             }
-            throw new SandboxException("cannot use the port " + settings.addresses().firstPort()
-                    + " again: remove the other sandbox that uses the port");
+            throw new SandboxException("cannot use the port "
+                    + settings.addresses().firstPort() + " again: remove the other sandbox that uses the port");
         }
         for (int number = AddressBlock.FIRST; number <= AddressBlock.LAST; number++) {
             Settings candidate = settings.withBlock(number);

@@ -41,23 +41,20 @@ final class ProcessNodes implements Nodes {
 
     void create() throws IOException {
         for (String node : settings.nodes()) {
-            directory.write(
-                    node + ".conf",
-                    """
+            directory.write(node + ".conf", """
                     hostname = %s
                     publish-addr = %s
                     ssh-addr = %2$s:%d
                     ui-addr = 127.0.0.1:0
                     reboot-command = echo 'this node has no host to reboot: use skep-sandbox restart, or start --containers' >&2 && exit 1
                     runtime = %s
-                    """
-                            .formatted(
-                                    node,
-                                    address(node),
-                                    settings.addresses().sshPort(node),
-                                    settings.engine()
-                                            .map(engine -> "docker\ndocker-host = " + engine.host())
-                                            .orElse("process")));
+                    """.formatted(
+                            node,
+                            address(node),
+                            settings.addresses().sshPort(node),
+                            settings.engine()
+                                    .map(engine -> "docker\ndocker-host = " + engine.host())
+                                    .orElse("process")));
         }
     }
 
@@ -165,11 +162,12 @@ final class ProcessNodes implements Nodes {
 
     /** A deletion must never reach the data of a mounted volume. */
     private void unmountBelow(Path path) throws IOException, InterruptedException {
-        for (String line : Files.readAllLines(Path.of("/proc/self/mountinfo"), ISO_8859_1).reversed()) {
+        for (String line :
+                Files.readAllLines(Path.of("/proc/self/mountinfo"), ISO_8859_1).reversed()) {
             String bytes = OCTAL_ESCAPE
                     .matcher(line.split(" ", -1)[4])
-                    .replaceAll(match ->
-                            Matcher.quoteReplacement(Character.toString(Integer.parseInt(match.group(1), 8))));
+                    .replaceAll(
+                            match -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(match.group(1), 8))));
             if (bytes.startsWith(path + "/")) {
                 String mount = new String(bytes.getBytes(ISO_8859_1), UTF_8);
                 Programs.run(context.timeout(), "", List.of("umount", "--lazy", mount));

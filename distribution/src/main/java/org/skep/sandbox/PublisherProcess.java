@@ -72,7 +72,9 @@ record PublisherProcess(Context context) {
                     List<String> arguments = info.arguments().map(List::of).orElse(List.of());
                     return info.user().equals(user)
                             && arguments.size() > 2
-                            && arguments.subList(arguments.size() - 2, arguments.size()).equals(identity());
+                            && arguments
+                                    .subList(arguments.size() - 2, arguments.size())
+                                    .equals(identity());
                 })
                 .toList();
     }

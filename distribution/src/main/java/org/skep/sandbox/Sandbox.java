@@ -44,8 +44,11 @@ final class Sandbox {
         requirePublisher();
         String format = "%-21s %-20s %s\n";
         System.out.print(format.formatted("ADDRESS", "SERVICE", "STATUS"));
-        directory.read("ports").lines().map(line -> line.split("\t", 3)).forEach(fields -> System.out.print(
-                format.formatted(
+        directory
+                .read("ports")
+                .lines()
+                .map(line -> line.split("\t", 3))
+                .forEach(fields -> System.out.print(format.formatted(
                         "localhost:" + fields[0], fields[1], fields[2].isEmpty() ? "Open" : "Closed: " + fields[2])));
     }
 
@@ -70,7 +73,9 @@ final class Sandbox {
         } else {
             System.err.println("No SSH client was found, so this session uses the local client of " + node + ".");
             line.addAll(List.of(
-                    context.program("skep"), "--state-dir", directory.resolve(node).toString()));
+                    context.program("skep"),
+                    "--state-dir",
+                    directory.resolve(node).toString()));
             line.addAll(command);
         }
         Process process = client.start();
@@ -153,7 +158,9 @@ final class Sandbox {
 
     private void powerOff(List<String> selected) throws IOException, InterruptedException {
         directory.createPrivate(directory.resolve("exchange"));
-        forwardTo(nodes.running().stream().filter(node -> !selected.contains(node)).toList());
+        forwardTo(nodes.running().stream()
+                .filter(node -> !selected.contains(node))
+                .toList());
         nodes.powerOff(selected);
     }
 

@@ -35,8 +35,11 @@ record SandboxDirectory(Path path, long uid) {
         if (requested.getParent() == null || !Files.isDirectory(requested.getParent())) {
             throw new SandboxException("cannot use " + requested + ": its parent directory does not exist");
         }
-        Path path =
-                requested.getParent().toRealPath().resolve(requested.getFileName()).normalize();
+        Path path = requested
+                .getParent()
+                .toRealPath()
+                .resolve(requested.getFileName())
+                .normalize();
         // The path appears without quotes in JVM options, in the SSH configuration and in printed commands.
         if (!path.toString().matches("[\\w./+-]+")) {
             throw new SandboxException("cannot use '" + path

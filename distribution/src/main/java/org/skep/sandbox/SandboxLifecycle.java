@@ -34,7 +34,9 @@ final class SandboxLifecycle {
                     + ": the directory is not empty; set SKEP_SANDBOX_DIR to a new directory");
         }
         try (FileChannel _ = directory.lock()) {
-            if (directory.hasSandbox() || hasProcesses() || (objects.isPresent() && objects.get().exist())) {
+            if (directory.hasSandbox()
+                    || hasProcesses()
+                    || (objects.isPresent() && objects.get().exist())) {
                 throw new SandboxException("a sandbox already exists in " + directory.path()
                         + ": remove it with 'skep-sandbox rm', or set SKEP_SANDBOX_DIR");
             }
@@ -132,7 +134,9 @@ final class SandboxLifecycle {
     private boolean hasProcesses() {
         return publisher.isRunning()
                 || (Programs.isLinux()
-                        && !new NodeProcesses(context).find(NodeProcesses.ALL_NODES).isEmpty());
+                        && !new NodeProcesses(context)
+                                .find(NodeProcesses.ALL_NODES)
+                                .isEmpty());
     }
 
     private void delete(Optional<EngineObjects> objects) throws IOException, InterruptedException {

@@ -37,7 +37,8 @@ record Settings(int nodeCount, Optional<EngineEndpoint> engine, String image, in
         return List.of(
                         "nodes=" + nodeCount,
                         "engine=" + engine.map(EngineEndpoint::host).orElse(""),
-                        "certificates=" + engine.map(EngineEndpoint::certificates).orElse(""),
+                        "certificates="
+                                + engine.map(EngineEndpoint::certificates).orElse(""),
                         "image=" + image,
                         "block=" + block,
                         "network=" + network)
@@ -66,7 +67,9 @@ record Settings(int nodeCount, Optional<EngineEndpoint> engine, String image, in
     }
 
     static List<String> nodeNames(int count) {
-        return IntStream.rangeClosed(1, count).mapToObj(number -> "node" + number).toList();
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(number -> "node" + number)
+                .toList();
     }
 
     static int numberOf(String node) {

@@ -26,10 +26,20 @@ record SwarmCreator(Context context, Settings settings, Nodes nodes) {
         onEach(
                 all.subList(1, all.size()),
                 node -> nodes.skep(
-                        node, token, "swarm", "join", "--token", "-", "--listen-addr", nodes.managerAddress(node), address));
-        context.timeout().await("all nodes are ready", () -> nodes.skep(
-                        manager, "", "node", "ls", "--format", "{{.Status}}")
-                .equals("Ready\n".repeat(all.size())));
+                        node,
+                        token,
+                        "swarm",
+                        "join",
+                        "--token",
+                        "-",
+                        "--listen-addr",
+                        nodes.managerAddress(node),
+                        address));
+        context.timeout()
+                .await(
+                        "all nodes are ready",
+                        () -> nodes.skep(manager, "", "node", "ls", "--format", "{{.Status}}")
+                                .equals("Ready\n".repeat(all.size())));
         if (settings.hasContainers()) {
             warnAboutOverlayNetworks();
         }
@@ -37,7 +47,9 @@ record SwarmCreator(Context context, Settings settings, Nodes nodes) {
 
     /** The nodes use the kernel of the engine, which can lack a module. */
     private void warnAboutOverlayNetworks() throws IOException, InterruptedException {
-        onEach(settings.nodes(), node -> nodes.skep(node, "", "info", "--format", "{{range .Warnings}}{{println .}}{{end}}"))
+        onEach(
+                        settings.nodes(),
+                        node -> nodes.skep(node, "", "info", "--format", "{{range .Warnings}}{{println .}}{{end}}"))
                 .stream()
                 .flatMap(String::lines)
                 .filter(warning -> warning.contains(OVERLAY_WARNING))
@@ -66,7 +78,8 @@ record SwarmCreator(Context context, Settings settings, Nodes nodes) {
                         HostName %s
                         Port %d
                         HostKeyAlias %1$s
-                    """.formatted(node, settings.addresses().host(node), settings.addresses().sshPort(node)));
+                    """.formatted(
+                    node, settings.addresses().host(node), settings.addresses().sshPort(node)));
         }
         directory.write("ssh_config", config + """
                 Host *
@@ -83,8 +96,9 @@ record SwarmCreator(Context context, Settings settings, Nodes nodes) {
 
     /** Runs a step on all nodes at the same time. */
     private List<String> onEach(List<String> selected, Step step) throws IOException, InterruptedException {
-        List<Future<String>> started =
-                selected.stream().map(node -> Timeout.start(() -> step.run(node))).toList();
+        List<Future<String>> started = selected.stream()
+                .map(node -> Timeout.start(() -> step.run(node)))
+                .toList();
         try {
             List<String> results = new ArrayList<>();
             for (Future<String> result : started) {

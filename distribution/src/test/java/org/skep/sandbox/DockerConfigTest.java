@@ -45,7 +45,8 @@ class DockerConfigTest {
         "unix:///tmp/sandbox/node1/docker.sock, '', unix:///desktop.sock"
     })
     void selectsTheEngineAsTheDockerClientDoes(String host, String context, String expected) throws IOException {
-        assertThat(config(Map.of("DOCKER_HOST", host, "DOCKER_CONTEXT", context)).endpoint(SANDBOX))
+        assertThat(config(Map.of("DOCKER_HOST", host, "DOCKER_CONTEXT", context))
+                        .endpoint(SANDBOX))
                 .isEqualTo(new EngineEndpoint(expected, ""));
     }
 
@@ -70,9 +71,13 @@ class DockerConfigTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"DOCKER_CONTEXT, other, the Docker context 'other' does not exist", "DOCKER_HOST, ssh://far, unix:// or tcp://"})
+    @CsvSource({
+        "DOCKER_CONTEXT, other, the Docker context 'other' does not exist",
+        "DOCKER_HOST, ssh://far, unix:// or tcp://"
+    })
     void namesAnEngineThatCannotBeUsed(String variable, String value, String error) {
-        assertThatThrownBy(() -> config(Map.of(variable, value)).endpoint(SANDBOX)).hasMessageContaining(error);
+        assertThatThrownBy(() -> config(Map.of(variable, value)).endpoint(SANDBOX))
+                .hasMessageContaining(error);
     }
 
     @Test

@@ -227,7 +227,8 @@ class ContainerSandboxIT {
     void backupSucceedsOnlyIfTheUserHasTheFile() throws IOException {
         Path shared = Files.createDirectory(sandbox.root().resolve("shared"));
         // The test runs as root, so only the group can differ from the daemon's.
-        run("chgrp 4321 " + shared + "; skep-sandbox start --containers --nodes 1 --image skep-test-node --share " + shared);
+        run("chgrp 4321 " + shared + "; skep-sandbox start --containers --nodes 1 --image skep-test-node --share "
+                + shared);
         String backup = "echo long-enough-passphrase | %s swarm backup --passphrase-file - %s";
 
         assertThat(run(backup.formatted(SSH, "/var/tmp/backup || echo status $?")))
@@ -296,7 +297,9 @@ class ContainerSandboxIT {
     private void useRemoteEngine(String selection, String... engineArguments) {
         hosts.get(1).engine().restartWith(engineArguments);
         for (Path path : List.of(
-                sandbox.root(), Distribution.built().home(), Distribution.sources().resolve("examples"))) {
+                sandbox.root(),
+                Distribution.built().home(),
+                Distribution.sources().resolve("examples"))) {
             hosts.get(1).run("mount", "-t", "tmpfs", "hidden", path.toString()).expectSuccess();
             hiddenFromEngine.add(path);
         }
@@ -315,8 +318,6 @@ class ContainerSandboxIT {
 
     private String run(String script) {
         String setup = "exec 2>&1; export DOCKER_CONFIG=" + sandbox.root() + "\n" + variables + "\n";
-        return client
-                .run(new byte[0], TIMEOUT, sandbox.command(setup + script))
-                .expectSuccess();
+        return client.run(new byte[0], TIMEOUT, sandbox.command(setup + script)).expectSuccess();
     }
 }

@@ -26,7 +26,8 @@ public final class SandboxHints implements ErrorHints {
     public Optional<String> hint(SkepException error, Session session) {
         if (sandbox.hasContainers()) {
             // Only Skep's client sends its directory.
-            return FILE_ERROR.matcher(error.line()).find() && session.environment("SKEP_PWD").isEmpty()
+            return FILE_ERROR.matcher(error.line()).find()
+                            && session.environment("SKEP_PWD").isEmpty()
                     ? Optional.of(Sandbox.FILES_HINT)
                     : Optional.empty();
         }

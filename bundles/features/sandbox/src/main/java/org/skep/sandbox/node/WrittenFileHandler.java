@@ -38,7 +38,8 @@ public final class WrittenFileHandler implements FileListener {
             }
             // A shared directory usually belongs to the user.
             for (String id : List.of("unix:uid", "unix:gid")) {
-                Files.setAttribute(file, id, Files.getAttribute(file.toRealPath().getParent(), id), LinkOption.NOFOLLOW_LINKS);
+                Files.setAttribute(
+                        file, id, Files.getAttribute(file.toRealPath().getParent(), id), LinkOption.NOFOLLOW_LINKS);
             }
         } catch (IOException e) {
             throw SkepException.resource(
