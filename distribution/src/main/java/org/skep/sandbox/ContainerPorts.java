@@ -37,7 +37,7 @@ record ContainerPorts(EngineObjects objects, Settings settings) {
             Path socket = directory.resolve(node + "/docker.sock");
             Files.deleteIfExists(socket);
             try {
-                String target = "unix://" + ContainerNodes.STATE_DIRECTORY + "/docker.sock";
+                String target = "UNIX-CONNECT:" + ContainerNodes.STATE_DIRECTORY + "/docker.sock";
                 EngineTunnel.open(engine, UnixDomainSocketAddress.of(socket), container, target);
             } catch (IOException e) {
                 // Only "env --docker" requires the socket, whose path can be too long.

@@ -32,6 +32,9 @@ final class EngineTunnel implements Closeable {
     private static final int BACKLOG = 1_024;
     private static final int STANDARD_OUTPUT = 1;
 
+    /** The client sees the end of the server's output only when the program ends. socat alone would wait for input. */
+    private static final String RELAY = "exec cat < <(exec socat -t 86400 FD:0!!FD:1,shut-close \"$0\" 2>/dev/null)";
+
     private final Engine engine;
     private final Optional<SSLContext> tls;
     private final String container;
@@ -61,10 +64,10 @@ final class EngineTunnel implements Closeable {
                 engine,
                 new InetSocketAddress(InetAddress.ofLiteral(AddressBlock.LOCALHOST), port),
                 container,
-                "tcp://" + AddressBlock.LOCALHOST + ":" + targetPort);
+                "TCP4:" + AddressBlock.LOCALHOST + ":" + targetPort);
     }
 
-    /** @param target {@code tcp://HOST:PORT} or {@code unix://PATH} */
+    /** @param target an address of socat */
     static EngineTunnel open(Engine engine, SocketAddress address, String container, String target) throws IOException {
         ServerSocketChannel server = ServerSocketChannel.open(
                 address instanceof UnixDomainSocketAddress ? StandardProtocolFamily.UNIX : StandardProtocolFamily.INET);
@@ -124,12 +127,11 @@ final class EngineTunnel implements Closeable {
         }
     }
 
-    /** The relay is Docker's program for ssh://. Unlike socat, it ends with the server's output, but not earlier. */
     private void startRelay(OutputStream request, InputStream response) throws IOException, InterruptedException {
         String id = engine.call(
                 "connect to " + container,
                 docker -> docker.execCreateCmd(container)
-                        .withCmd("docker", "--host", target, "system", "dial-stdio")
+                        .withCmd("bash", "-c", RELAY, target)
                         .withAttachStdin(true)
                         .withAttachStdout(true)
                         .exec()

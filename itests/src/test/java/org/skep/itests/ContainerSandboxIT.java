@@ -317,7 +317,9 @@ class ContainerSandboxIT {
     }
 
     private String run(String script) {
-        String setup = "exec 2>&1; export DOCKER_CONFIG=" + sandbox.root() + "\n" + variables + "\n";
+        // The remote client would write its cache to the home directory, in the background.
+        String setup =
+                "exec 2>&1; export DOCKER_CONFIG=" + sandbox.root() + " XDG_CACHE_HOME=/dev/null\n" + variables + "\n";
         return client.run(new byte[0], TIMEOUT, sandbox.command(setup + script)).expectSuccess();
     }
 }
