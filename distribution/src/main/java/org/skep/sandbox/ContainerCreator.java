@@ -2,7 +2,7 @@ package org.skep.sandbox;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateNetworkCmd;
-import com.github.dockerjava.api.exception.BadRequestException;
+import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Mount;
@@ -71,14 +71,6 @@ final class ContainerCreator {
     /** Returns the settings with the address of the network. */
     Settings create(Settings initial, List<Path> shares) throws IOException, InterruptedException {
         List<Mount> binds = new ArrayList<>();
-        for (Path share : shares) {
-            requireVisible(share);
-            binds.add(bind(share.toString()));
-        }
-        if (!shares.isEmpty()) {
-            System.err.println(
-                    "The nodes share " + shares.stream().map(Path::toString).collect(Collectors.joining(", ")) + ".");
-        }
         // A node's own DNS server is on its loopback interface, which builds and containers without networks cannot
         // reach. The nodes load kernel modules from the engine's machine, if that machine has the directory.
         Mount modules = bind("/lib/modules").withReadOnly(true);
@@ -92,6 +84,14 @@ final class ContainerCreator {
                 .results()
                 .map(match -> match.group(1))
                 .collect(Collectors.joining(" "));
+        for (Path share : shares) {
+            requireVisible(share);
+            binds.add(bind(share.toString()));
+        }
+        if (!shares.isEmpty()) {
+            System.err.println(
+                    "The nodes share " + shares.stream().map(Path::toString).collect(Collectors.joining(", ")) + ".");
+        }
 
         Settings settings = initial.withNetwork(engine.call("create the network", this::createNetwork));
         context.directory().save(settings);
@@ -132,13 +132,14 @@ final class ContainerCreator {
                     objects.container(docker, image, config, command)
                             .withName(name)
                             .exec();
-                } catch (BadRequestException e) {
+                    docker.startContainerCmd(name).exec();
+                } catch (DockerException e) {
+                    // Engines differ in the request and the status with which they reject a mount.
                     if (mounts.isEmpty()) {
                         throw e;
                     }
                     return false;
                 }
-                docker.startContainerCmd(name).exec();
                 docker.waitContainerCmd(name).start().awaitCompletion();
                 return true;
             });
