@@ -158,13 +158,17 @@ class ContainerSandboxIT {
     @Test
     void startNamesAMissingKernelFeature() {
         run("""
-                printf '#!/bin/sh\\ncase $1 in -c) echo "no such expression" >&2; exit 1;; esac; exec /usr/sbin/nft "$@"' |
-                    docker run -i --name old-kernel skep-test-node install /dev/stdin /usr/local/sbin/nft
+                docker run -i --name old-kernel skep-test-node install /dev/stdin /usr/local/sbin/nft <<'END'
+                #!/bin/sh
+                [ "$1" = -c ] || exec /usr/sbin/nft "$@"
+                ! grep -q 'fib daddr' || { echo 'Error: Could not process rule: No such file or directory' >&2; exit 1; }
+                END
                 docker commit old-kernel old-kernel; docker rm old-kernel
                 """);
 
         assertThat(run("skep-sandbox start --containers --nodes 1 --image old-kernel"))
-                .containsPattern("warning: overlay networks are unavailable on this host: .*nft");
+                .contains(
+                        "warning: overlay networks are unavailable on this host: the kernel has no module nft_fib_ipv4");
     }
 
     @Test
