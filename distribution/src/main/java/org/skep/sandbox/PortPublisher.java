@@ -2,7 +2,6 @@ package org.skep.sandbox;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.lang.ref.Reference;
 import java.nio.channels.FileChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
@@ -43,14 +42,14 @@ public final class PortPublisher {
     public static void main(String[] arguments) throws InterruptedException {
         try {
             Context context = Context.ofThisProcess(Context.configuredTimeout());
-            ServerSocketChannel reservation = reserve(context.directory());
-            Nodes nodes = Nodes.of(context, context.directory().settings());
-            if (nodes instanceof ContainerNodes containers) {
-                containers.ports().openNodeEndpoints();
+            try (ServerSocketChannel _ = reserve(context.directory())) {
+                Nodes nodes = Nodes.of(context, context.directory().settings());
+                if (nodes instanceof ContainerNodes containers) {
+                    containers.ports().openNodeEndpoints();
+                }
+                System.out.println(READY);
+                new PortPublisher(context.directory(), nodes).run();
             }
-            System.out.println(READY);
-            new PortPublisher(context.directory(), nodes).run();
-            Reference.reachabilityFence(reservation);
         } catch (IOException e) {
             System.out.println(SandboxException.describe(e));
         }
