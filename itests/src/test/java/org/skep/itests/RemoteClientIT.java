@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.testing.FreePort;
@@ -26,6 +27,7 @@ import org.skep.itests.ProcessRunner.Result;
 
 /** Tests {@code skep -H}. An operator may not use the daemon's files, so that user's files must come from the client. */
 @Requires({Requirement.RUNNING_ENGINE, Requirement.SSH, Requirement.TMUX})
+@Tag("alone") // The daemon takes the machine's lock for overlay networks, which other tests need.
 class RemoteClientIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -176,6 +178,16 @@ class RemoteClientIT {
                 .contains("x:1-2");
         assertThat(inBash(archive).expect(1).err()).contains("--allow-env TAG");
         assertThat(inBash(archive, "--allow-env", "TAG").expectSuccess()).contains("x:1-none");
+    }
+
+    @Test
+    void doesNotBuildAnArchivedProjectFromTheWorkingDirectory() throws IOException {
+        write("compose.yaml", "{name: shop, services: {a: {build: {dockerfile_inline: FROM busybox}}}}");
+
+        assertThat(inBash("tar c compose.yaml | \"$@\" compose -f - build")
+                        .expect(1)
+                        .err())
+                .contains("has no build context");
     }
 
     /** The script's arguments are the client's command line. */

@@ -45,7 +45,11 @@ record BuildContexts(ExtractedProject archive, Session session, String hint) {
     /** Returns the absolute path of a context directory. Throws if the user may not read the directory. */
     String locateContext(String service, String directory) {
         if (archive.isExtracted()) {
-            locate(service, directory + "/" + IGNORE_FILE);
+            try {
+                archive.locate(Path.of(directory).resolve(IGNORE_FILE).toString());
+            } catch (IOException | InvalidPathException e) {
+                throw notInArchive(service, e);
+            }
             return locate(service, directory);
         }
         if (!directory.startsWith("/")) {

@@ -27,6 +27,11 @@ record ContextDownloader(RemoteClient client) {
     void download(Collection<Service> services, ExtractedProject target) {
         List<Build> builds =
                 services.stream().flatMap(service -> service.build().stream()).toList();
+        // The paths of a project archive are relative, and do not name the client's files.
+        if (builds.stream()
+                .anyMatch(build -> !build.remote() && !build.context().startsWith("/"))) {
+            return;
+        }
         List<String> secrets = builds.stream()
                 .flatMap(build -> build.secrets().values().stream())
                 .map(Build.Secret::file)
