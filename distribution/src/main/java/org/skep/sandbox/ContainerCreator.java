@@ -179,13 +179,12 @@ final class ContainerCreator {
         SandboxDirectory directory = context.directory();
         directory.write(
                 "exchange/shares", shares.stream().map(path -> path + "\n").collect(Collectors.joining()));
-        Path archive = directory.resolve("installation.tar");
-        Archives.write(archive, context.installation(), List.of("bin", "bundles", "lib", "share"));
         String name = objects.name("files");
         engine.call("copy Skep to the engine", Timeout.NONE, docker -> {
             HostConfig config = new HostConfig().withMounts(List.of(objects.installation(), objects.exchange()));
             objects.container(docker, image, config, "true").withName(name).exec();
-            try (InputStream files = Files.newInputStream(archive)) {
+            try (InputStream files =
+                    Archives.ofDirectories(context.installation(), List.of("bin", "bundles", "lib", "share"))) {
                 docker.copyArchiveToContainerCmd(name)
                         .withRemotePath(EngineObjects.INSTALLATION)
                         .withTarInputStream(files)
@@ -197,7 +196,6 @@ final class ContainerCreator {
                     .exec();
         });
         engine.removeContainer(name);
-        Files.delete(archive);
     }
 
     private void createNode(Settings settings, String node, String dnsServers, List<Mount> binds)

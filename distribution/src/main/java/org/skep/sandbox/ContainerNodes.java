@@ -200,15 +200,12 @@ final class ContainerNodes implements Nodes {
         }
         String name = UUID.randomUUID() + ".tar";
         Path saved = context.directory().resolve(name);
-        Path archive = context.directory().resolve("outer-" + name);
         String target = EngineObjects.EXCHANGE + "/" + name;
         String first = settings.nodes().getFirst();
         try {
             engine.save(images, saved);
-            Archives.write(archive, context.directory().path(), List.of(name));
-            Files.delete(saved);
             engine.call("copy the images", Timeout.NONE, docker -> {
-                try (InputStream stream = Files.newInputStream(archive)) {
+                try (InputStream stream = Archives.ofFile(saved, name)) {
                     return docker.copyArchiveToContainerCmd(objects.name(first))
                             .withRemotePath(EngineObjects.EXCHANGE)
                             .withTarInputStream(stream)
@@ -229,7 +226,6 @@ final class ContainerNodes implements Nodes {
             }
         } finally {
             Files.deleteIfExists(saved);
-            Files.deleteIfExists(archive);
             exec("delete " + target, first, "rm", "-f", target);
         }
     }

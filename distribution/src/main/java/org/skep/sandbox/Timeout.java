@@ -32,7 +32,7 @@ record Timeout(long seconds) {
         }
     }
 
-    /** Runs work that has no timeout of its own, and that an interrupt may not end. */
+    /** Applies the timeout to work that may ignore an interrupt. */
     <T> T call(String description, Callable<T> work) throws IOException, InterruptedException {
         return get(description, start(work));
     }

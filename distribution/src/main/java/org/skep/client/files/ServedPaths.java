@@ -83,7 +83,7 @@ public final class ServedPaths {
         }
         String shown = path.toString().replaceAll("[\\p{Cc}\\p{Cf}]", "?");
         if (refused.contains(path) || !prompter.confirm("The node requests to " + action + " " + shown + ". Allow?")) {
-            // A project is read more than once. At the prompt, the user may repeat the command to change the answer.
+            // A command asks once for each path. At the prompt, the user may repeat the command to change the answer.
             if (!commands.isPrompt()) {
                 refused.add(path);
             }

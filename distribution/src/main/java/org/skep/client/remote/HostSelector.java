@@ -17,8 +17,10 @@ import org.skep.client.ssh.SshDialer;
 import org.skep.client.ssh.SshHost;
 import org.skep.shell.feature.NodeKindSource.Kind;
 
-/** Connects to the only host, or to the first of several hosts that responds as a manager. A manager without a
- * quorum is the last choice. */
+/**
+ * Connects to the only host, or to the first of several hosts that responds as a manager. A manager without a quorum is
+ * the last choice.
+ */
 record HostSelector(SshDialer dialer) {
 
     /** After this time, the next host is tried too. */

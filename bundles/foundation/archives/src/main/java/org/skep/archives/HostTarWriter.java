@@ -25,10 +25,15 @@ public record HostTarWriter(TarArchiveOutputStream tar, int modeMask) {
     }
 
     public static HostTarWriter to(OutputStream out, int modeMask) {
+        return new HostTarWriter(open(out), modeMask);
+    }
+
+    /** Starts an archive without limits on the length of names and the size of files. */
+    public static TarArchiveOutputStream open(OutputStream out) {
         TarArchiveOutputStream tar = new TarArchiveOutputStream(out, StandardCharsets.UTF_8.name());
         tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
         tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
-        return new HostTarWriter(tar, modeMask);
+        return tar;
     }
 
     public void add(String name, byte[] content) throws IOException {

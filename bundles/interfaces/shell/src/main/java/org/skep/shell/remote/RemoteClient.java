@@ -94,7 +94,7 @@ public final class RemoteClient {
                 .toList();
     }
 
-    /** Requests a variable that the client has not sent by itself. The client may ask the user. */
+    /** Requests a variable that the client did not send with the command. The client may ask the user. */
     public String variable(String name) throws IOException {
         return call(Operation.VARIABLE, name);
     }
