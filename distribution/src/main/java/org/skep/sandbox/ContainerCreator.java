@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -102,22 +103,28 @@ final class ContainerCreator {
         return settings;
     }
 
-    /** Looks for a new file, because the engine's machine can have another directory under the same path. */
+    /** The engine's machine can have another directory under the same path. */
     private void requireVisible(Path share) throws IOException, InterruptedException {
-        Path marker = Files.isWritable(share) ? Files.createTempFile(share, ".skep-sandbox", "") : share;
+        if (!Files.isWritable(share)) {
+            requireSameFile(share, share);
+            return;
+        }
+        Path marker = Files.createTempFile(share, ".skep-sandbox", "");
         try {
-            if (!runProbe(List.of(bind(share.toString())), "sh", "-c", "test -e \"$0\" && echo yes", marker.toString())
-                    .orElse("")
-                    .startsWith("yes")) {
-                throw new SandboxException(
-                        "cannot share '" + share + "': the engine at "
-                                + engine.endpoint().host()
-                                + " cannot see this directory; add the directory to the engine's file sharing, or omit --share");
-            }
+            requireSameFile(share, marker);
         } finally {
-            if (!marker.equals(share)) {
-                Files.delete(marker);
-            }
+            Files.delete(marker);
+        }
+    }
+
+    /** Compares the modification time, because a virtual machine's file sharing changes other attributes. */
+    private void requireSameFile(Path share, Path file) throws IOException, InterruptedException {
+        String seen = runProbe(List.of(bind(share.toString())), "stat", "-c", "%Y", file.toString())
+                .orElse("");
+        if (!seen.strip().equals(Long.toString(Files.getLastModifiedTime(file).to(TimeUnit.SECONDS)))) {
+            throw new SandboxException("cannot share '" + share + "': the engine at "
+                    + engine.endpoint().host()
+                    + " cannot see this directory; add the directory to the engine's file sharing, or omit --share");
         }
     }
 

@@ -1,6 +1,5 @@
 package org.skep.sandbox;
 
-import com.github.dockerjava.api.model.Container;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 
 /** Runs each node as a container with its own engine. Uses only the API of the user's engine. */
@@ -38,7 +38,7 @@ final class ContainerNodes implements Nodes {
         this.context = context;
         this.settings = settings;
         this.engine = new Engine(settings.engine().orElseThrow(), context.timeout());
-        this.objects = new EngineObjects(engine, context);
+        this.objects = new EngineObjects(engine, context, settings.id());
         this.ports = new ContainerPorts(objects, settings);
     }
 
@@ -77,13 +77,9 @@ final class ContainerNodes implements Nodes {
 
     @Override
     public List<String> running() throws IOException, InterruptedException {
-        List<String> names = engine.containers(objects.labelFilter()).stream()
-                .filter(container -> !container.getState().matches("created|exited|dead|removing"))
-                .map(Container::getNames)
-                .flatMap(array -> List.of(array).stream())
-                .toList();
+        List<String> names = objects.runningContainers();
         return settings.nodes().stream()
-                .filter(node -> names.contains("/" + objects.name(node)))
+                .filter(node -> names.contains(objects.name(node)))
                 .toList();
     }
 
@@ -188,6 +184,14 @@ final class ContainerNodes implements Nodes {
     @Override
     public Closeable open(Port port) throws IOException, InterruptedException {
         return ports.open(port);
+    }
+
+    @Override
+    public List<Port> findLost(Set<Port> opened) throws IOException, InterruptedException {
+        List<String> names = objects.runningContainers();
+        return opened.stream()
+                .filter(port -> !names.contains(ports.forwarder(port)))
+                .toList();
     }
 
     /** Copies images from the user's engine. The archive passes through this machine, and is saved only once. */

@@ -52,7 +52,7 @@ record ContainerPorts(EngineObjects objects, Settings settings) {
         if (port.tcp() && (isDashboard || DAEMON_PORTS.contains(port.number()))) {
             throw new SandboxException("skepd uses this port on each node");
         }
-        String container = objects.name(port.protocol() + "-" + port.number());
+        String container = forwarder(port);
         if (objects.engine().endpoint().isLocal()) {
             String binding = AddressBlock.LOCALHOST + ":" + port.number() + ":" + port;
             startForwarder(container, port, List.of(PortBinding.parse(binding)));
@@ -69,6 +69,11 @@ record ContainerPorts(EngineObjects objects, Settings settings) {
             tunnel.close();
             remove(container);
         };
+    }
+
+    /** Returns the name of the port's container. */
+    String forwarder(Port port) {
+        return objects.name(port.protocol() + "-" + port.number());
     }
 
     private EngineTunnel openTunnel(String container, Port port) throws IOException {

@@ -21,11 +21,12 @@ import java.util.TreeMap;
 /** Reads the variables and files of the Docker CLI, as the CLI does. */
 record DockerConfig(Map<String, String> variables) {
 
+    static final String REPLACED_HOST = "SKEP_SANDBOX_DOCKER_HOST";
+
     private static final String DEFAULT_CONTEXT = "default";
 
-    /** Ignores a {@code DOCKER_HOST} that {@code skep-sandbox env --docker} has set. */
     EngineEndpoint endpoint(Path sandbox) throws IOException {
-        Optional<String> host = variable("DOCKER_HOST").filter(value -> !isSandboxSocket(sandbox));
+        Optional<String> host = userHost(sandbox);
         String context = host.isPresent()
                 ? DEFAULT_CONTEXT
                 : variable("DOCKER_CONTEXT")
@@ -50,6 +51,11 @@ record DockerConfig(Map<String, String> variables) {
         Path certificates =
                 directory().resolve("contexts/tls/" + id + "/docker").toAbsolutePath();
         return EngineEndpoint.of(endpoint.asText(), Files.isDirectory(certificates) ? certificates.toString() : "");
+    }
+
+    /** Returns the user's own {@code DOCKER_HOST}, also after {@code skep-sandbox env --docker} has replaced it. */
+    Optional<String> userHost(Path sandbox) {
+        return variable(isSandboxSocket(sandbox) ? REPLACED_HOST : "DOCKER_HOST");
     }
 
     boolean isSandboxSocket(Path sandbox) {

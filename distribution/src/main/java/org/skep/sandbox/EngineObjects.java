@@ -13,9 +13,10 @@ import com.github.dockerjava.api.model.VolumeOptions;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
-/** The containers, volumes and network of a sandbox in the user's engine. A label marks all these objects. */
-record EngineObjects(Engine engine, Context context) {
+/** The containers, volumes and network of a sandbox in the user's engine. A label with the ID marks these objects. */
+record EngineObjects(Engine engine, Context context, String id) {
 
     /** The volume with a copy of Skep's installation. */
     static final String INSTALLATION = "/sandbox/skep";
@@ -25,8 +26,7 @@ record EngineObjects(Engine engine, Context context) {
     private static final String LABEL = "org.skep.sandbox";
 
     Map<String, String> labels() {
-        return Map.of(
-                LABEL, context.directory().uid() + ":" + context.directory().path());
+        return Map.of(LABEL, id);
     }
 
     String labelFilter() {
@@ -34,7 +34,7 @@ record EngineObjects(Engine engine, Context context) {
     }
 
     String network() {
-        return "skep-" + context.directory().hash("");
+        return "skep-" + context.directory().hash(id);
     }
 
     String name(String suffix) {
@@ -63,6 +63,15 @@ record EngineObjects(Engine engine, Context context) {
                 .withLabels(labels())
                 .withHostConfig(config.withLogConfig(new LogConfig(LogConfig.LoggingType.JSON_FILE)))
                 .withEntrypoint(command);
+    }
+
+    /** Returns the names. A container that restarts counts as running. */
+    List<String> runningContainers() throws IOException, InterruptedException {
+        return engine.containers(labelFilter()).stream()
+                .filter(container -> !container.getState().matches("created|exited|dead|removing"))
+                .flatMap(container -> Stream.of(container.getNames()))
+                .map(name -> name.substring("/".length()))
+                .toList();
     }
 
     boolean exist() throws IOException, InterruptedException {

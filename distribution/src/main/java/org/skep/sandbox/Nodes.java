@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -49,4 +50,9 @@ sealed interface Nodes permits ProcessNodes, ContainerNodes {
 
     /** Opens a published port on localhost. */
     Closeable open(Port port) throws IOException, InterruptedException;
+
+    /** Returns those opened ports that have closed without a request, as after a restart of the engine. */
+    default List<Port> findLost(Set<Port> opened) throws IOException, InterruptedException {
+        return List.of();
+    }
 }

@@ -31,6 +31,7 @@ public final class PortPublisher {
     private final Map<Port, String> errors = new HashMap<>();
     private String applied = "";
     private Optional<String> reported = Optional.empty();
+    private boolean outdated;
     private long appliedAt;
 
     private PortPublisher(SandboxDirectory directory, Nodes nodes) {
@@ -91,7 +92,12 @@ public final class PortPublisher {
             try {
                 String requested =
                         nodes.awaitRequestedPorts(applied, errors.isEmpty() ? IDLE_INTERVAL : RETRY_INTERVAL);
-                boolean changed = !requested.equals(applied);
+                for (Port port : nodes.findLost(openPorts.keySet())) {
+                    outdated = true;
+                    openPorts.get(port).close();
+                    openPorts.remove(port);
+                }
+                boolean changed = outdated || !requested.equals(applied);
                 if (changed || (!errors.isEmpty() && System.nanoTime() - appliedAt >= RETRY_INTERVAL.toNanos())) {
                     // Only the check for another program is cheap enough to repeat without a change.
                     errors.values().removeIf(error -> changed || error.equals(IN_USE));
@@ -100,6 +106,8 @@ public final class PortPublisher {
                     }
                 }
             } catch (IOException e) {
+                // The same outage may have caused the errors of ports.
+                outdated = true;
                 String failure = SandboxException.describe(e);
                 if (!failure.equals(lastFailure)) {
                     System.err.println(failure);
@@ -138,6 +146,7 @@ public final class PortPublisher {
             reported = current;
         }
         applied = requested;
+        outdated = false;
         appliedAt = System.nanoTime();
     }
 

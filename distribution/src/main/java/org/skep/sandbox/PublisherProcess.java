@@ -20,6 +20,8 @@ record PublisherProcess(Context context) {
                 "trap '' HUP INT QUIT TSTP; exec \"$0\" \"$@\" </dev/null",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xrs",
+                // With -Xrs, the JVM creates a socket in /tmp, which would remain after the process is killed.
+                "-XX:+DisableAttachMechanism",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:-UsePerfData",

@@ -40,8 +40,9 @@ final class Sandbox {
         }
     }
 
-    void listPorts() throws IOException {
+    void listPorts() throws IOException, InterruptedException {
         requirePublisher();
+        requireAny(nodes.running());
         String format = "%-21s %-20s %s\n";
         System.out.print(format.formatted("ADDRESS", "SERVICE", "STATUS"));
         directory
@@ -102,7 +103,8 @@ final class Sandbox {
                 ? "unset SKEP_STATE_DIR; export SKEP_HOST=ssh://" + node + " SKEP_SSH_CONFIG=" + sshConfig()
                 : "unset SKEP_HOST SKEP_SSH_CONFIG; export SKEP_STATE_DIR=" + directory.resolve(node);
         // A client that already uses the sandbox follows to the other node.
-        if (docker || System.getenv().getOrDefault("DOCKER_HOST", "").startsWith("unix://" + directory.path() + "/")) {
+        DockerConfig config = new DockerConfig(System.getenv());
+        if (docker || config.isSandboxSocket(directory.path())) {
             var socket = directory.resolve(node + "/docker.sock");
             if (settings.hasContainers()) {
                 requirePublisher();
@@ -111,7 +113,8 @@ final class Sandbox {
                             "cannot use " + socket + ": see " + directory.resolve("publish-ports.log"));
                 }
             }
-            line += " DOCKER_HOST=unix://" + socket;
+            line += " " + DockerConfig.REPLACED_HOST + "="
+                    + quote(config.userHost(directory.path()).orElse("")) + " DOCKER_HOST=unix://" + socket;
         }
         System.out.println(line);
     }
@@ -138,10 +141,8 @@ final class Sandbox {
         List<String> selected = select(names);
         powerOff(selected);
         PublisherProcess publisher = new PublisherProcess(context);
-        // An engine that has stopped all nodes has also closed the ports.
-        if (!publisher.isRunning() || nodes.running().isEmpty()) {
+        if (!publisher.isRunning()) {
             // The new publisher opens all ports again, so the ports of its predecessor must be closed.
-            publisher.kill();
             if (nodes instanceof ContainerNodes containers) {
                 containers.ports().closeAll();
             }
@@ -188,9 +189,8 @@ final class Sandbox {
         List<String> running = nodes.running();
         if (name.isPresent()) {
             requireRunning(select(List.of(name.get())).getFirst(), running);
-        } else if (running.isEmpty()) {
-            throw new SandboxException("no node is running: start them with " + restartAll());
         }
+        requireAny(running);
         if (settings.engine().filter(engine -> !engine.isLocal()).isPresent()) {
             requirePublisher();
         }
@@ -203,6 +203,12 @@ final class Sandbox {
             }
         }
         return running.getFirst();
+    }
+
+    private void requireAny(List<String> running) throws SandboxException {
+        if (running.isEmpty()) {
+            throw new SandboxException("no node is running: start them with " + restartAll());
+        }
     }
 
     private static void requireRunning(String node, List<String> running) throws SandboxException {

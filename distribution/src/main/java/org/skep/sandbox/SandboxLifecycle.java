@@ -12,11 +12,13 @@ final class SandboxLifecycle {
     private final Context context;
     private final SandboxDirectory directory;
     private final PublisherProcess publisher;
+    private final SandboxIdFile idFile;
 
     SandboxLifecycle(Context context) {
         this.context = context;
         this.directory = context.directory();
         this.publisher = new PublisherProcess(context);
+        this.idFile = SandboxIdFile.of(directory);
     }
 
     void start(StartOptions options) throws IOException, InterruptedException {
@@ -26,8 +28,7 @@ final class SandboxLifecycle {
         }
         Optional<Engine> engine =
                 options.containers() || options.dockerRuntime() ? Optional.of(connect(options)) : Optional.empty();
-        Optional<EngineObjects> objects =
-                engine.filter(_ -> options.containers()).map(found -> new EngineObjects(found, context));
+        Optional<Engine> nodeEngine = engine.filter(_ -> options.containers());
         directory.createPrivate(directory.path());
         if (directory.hasOtherFiles()) {
             throw new SandboxException("cannot start a sandbox in " + directory.path()
@@ -36,11 +37,15 @@ final class SandboxLifecycle {
         try (FileChannel _ = directory.lock()) {
             if (directory.hasSandbox()
                     || hasProcesses()
-                    || (objects.isPresent() && objects.get().exist())) {
+                    || (nodeEngine.isPresent() && findObjects(nodeEngine.get()).isPresent())) {
                 throw new SandboxException("a sandbox already exists in " + directory.path()
                         + ": remove it with 'skep-sandbox rm', or set SKEP_SANDBOX_DIR");
             }
+            Optional<EngineObjects> objects = Optional.empty();
             try {
+                if (nodeEngine.isPresent()) {
+                    objects = Optional.of(new EngineObjects(nodeEngine.get(), context, idFile.readOrCreate()));
+                }
                 create(options, engine.map(Engine::endpoint), objects, shares);
             } catch (IOException | InterruptedException | RuntimeException e) {
                 Thread.interrupted();
@@ -67,7 +72,8 @@ final class SandboxLifecycle {
                     Tasks run as your own processes, without isolation, and can change your files. Images are ignored.
                     To run images, use 'skep-sandbox start --containers'.""");
         }
-        directory.save(new Settings(options.nodes(), engine, image, 0, ""));
+        directory.save(new Settings(
+                options.nodes(), engine, objects.map(EngineObjects::id).orElse(""), image, 0, ""));
         publisher.start();
         Settings settings = directory.settings();
         if (objects.isPresent()) {
@@ -113,22 +119,43 @@ final class SandboxLifecycle {
                     ? findOrphans()
                     : settings.filter(Settings::hasContainers)
                             .flatMap(Settings::engine)
-                            .map(endpoint -> new EngineObjects(new Engine(endpoint, context.timeout()), context));
+                            .map(endpoint -> new EngineObjects(
+                                    new Engine(endpoint, context.timeout()),
+                                    context,
+                                    settings.get().id()));
+            if (objects.isPresent()) {
+                requireEngine(objects.get().engine());
+            }
             existed = existed || objects.isPresent() || hasProcesses();
             delete(objects);
         }
         System.out.println((existed ? "Removed the sandbox in " : "There is no sandbox in ") + directory.path() + ".");
     }
 
+    private void requireEngine(Engine engine) throws IOException, InterruptedException {
+        try {
+            engine.call("remove the sandbox", docker -> docker.pingCmd().exec());
+        } catch (SandboxException e) {
+            throw new SandboxException(
+                    e.getMessage() + "; start the engine, or, if the engine no longer exists, delete the directory "
+                            + directory.path(),
+                    e);
+        }
+    }
+
     /** A reboot can delete the directory, while the engine keeps the containers. */
     private Optional<EngineObjects> findOrphans() throws InterruptedException {
         try {
-            EngineObjects objects = new EngineObjects(userEngine(), context);
-            return objects.exist() ? Optional.of(objects) : Optional.empty();
+            return findObjects(userEngine());
         } catch (IOException _) {
             // A user of process nodes needs no engine.
             return Optional.empty();
         }
+    }
+
+    private Optional<EngineObjects> findObjects(Engine engine) throws IOException, InterruptedException {
+        Optional<EngineObjects> objects = idFile.read().map(id -> new EngineObjects(engine, context, id));
+        return objects.isPresent() && objects.get().exist() ? objects : Optional.empty();
     }
 
     private boolean hasProcesses() {
@@ -143,8 +170,9 @@ final class SandboxLifecycle {
         publisher.kill();
         if (objects.isPresent()) {
             objects.get().remove();
+            idFile.delete();
         } else if (Programs.isLinux()) {
-            Settings unknown = new Settings(0, Optional.empty(), "", 0, "");
+            Settings unknown = new Settings(0, Optional.empty(), "", "", 0, "");
             new ProcessNodes(context, directory.findSettings().orElse(unknown)).remove();
         }
         directory.delete();

@@ -11,11 +11,12 @@ import java.util.stream.IntStream;
  * The file {@code sandbox}, to which a start adds each value as soon as the value is known.
  *
  * @param engine the user's engine, unless tasks are processes
+ * @param id the value of the {@link SandboxIdFile}, or empty for process nodes
  * @param image the ID of the image of container nodes, or empty for process nodes
  * @param block the number of the sandbox's {@link AddressBlock}, or 0
  * @param network the first address of the network of container nodes, or empty
  */
-record Settings(int nodeCount, Optional<EngineEndpoint> engine, String image, int block, String network) {
+record Settings(int nodeCount, Optional<EngineEndpoint> engine, String id, String image, int block, String network) {
 
     static final int MAX_NODES = 9;
 
@@ -28,6 +29,7 @@ record Settings(int nodeCount, Optional<EngineEndpoint> engine, String image, in
                         Optional.ofNullable(values.get("engine"))
                                 .filter(host -> !host.isEmpty())
                                 .map(host -> new EngineEndpoint(host, values.getOrDefault("certificates", ""))),
+                        values.getOrDefault("id", ""),
                         values.getOrDefault("image", ""),
                         Integer.parseInt(values.getOrDefault("block", "0")),
                         values.getOrDefault("network", "")));
@@ -39,6 +41,7 @@ record Settings(int nodeCount, Optional<EngineEndpoint> engine, String image, in
                         "engine=" + engine.map(EngineEndpoint::host).orElse(""),
                         "certificates="
                                 + engine.map(EngineEndpoint::certificates).orElse(""),
+                        "id=" + id,
                         "image=" + image,
                         "block=" + block,
                         "network=" + network)
@@ -47,11 +50,11 @@ record Settings(int nodeCount, Optional<EngineEndpoint> engine, String image, in
     }
 
     Settings withBlock(int number) {
-        return new Settings(nodeCount, engine, image, number, network);
+        return new Settings(nodeCount, engine, id, image, number, network);
     }
 
     Settings withNetwork(String address) {
-        return new Settings(nodeCount, engine, image, block, address);
+        return new Settings(nodeCount, engine, id, image, block, address);
     }
 
     boolean hasContainers() {

@@ -51,6 +51,14 @@ class DockerConfigTest {
     }
 
     @Test
+    void usesTheAddressThatTheSandboxsSocketHasReplaced() throws IOException {
+        Map<String, String> variables =
+                Map.of("DOCKER_HOST", "unix:///tmp/sandbox/node1/docker.sock", "SKEP_SANDBOX_DOCKER_HOST", "tcp://far");
+
+        assertThat(config(variables).endpoint(SANDBOX).host()).isEqualTo("tcp://far:2375");
+    }
+
+    @Test
     void usesTheCertificatesOfTheVariables() throws IOException {
         assertThat(config(Map.of("DOCKER_HOST", "tcp://far", "DOCKER_TLS_VERIFY", "1", "DOCKER_CERT_PATH", "/keys"))
                         .endpoint(SANDBOX))

@@ -138,8 +138,10 @@ class ContainerSandboxIT {
                 "--tlscert=" + keys.resolve("server.pem"),
                 "--tlskey=" + keys.resolve("server.key"));
 
-        // The engine's machine has a directory with the first path, but no directory with the second path.
-        for (Path directory : List.of(sandbox.root(), sandbox.root().resolve("home"))) {
+        // The engine's machine has other directories with the first two paths, and no directory with the last path.
+        client.run("mount", "-t", "tmpfs", "-o", "ro", "own", "/srv").expectSuccess();
+        for (Path directory :
+                List.of(sandbox.root(), Path.of("/srv"), sandbox.root().resolve("home"))) {
             assertThat(run("skep-sandbox start --containers --image skep-test-node --share " + directory
                             + " || echo status $?"))
                     .contains("cannot share '" + directory + "'", "cannot see this directory", "status 1");
@@ -255,23 +257,36 @@ class ContainerSandboxIT {
                 "skep service rm old; skep service create --update-monitor 1s --no-resolve-image --name new -p 8080:80 web:v1");
         assertThat(run("skep-sandbox ports")).containsPattern("localhost:8080/tcp +new +Open");
         assertThat(run(CURL_COMMAND + "localhost:8080")).startsWith("web v1");
+        assertThat(run("skep-sandbox kill node1; skep-sandbox ports || echo status $?"))
+                .contains("no node is running", "status 1");
     }
 
     @Test
-    void portsStopAndReturnWithTheNodes() {
+    void aPortOpensAgainAfterItsForwarderHasStopped() {
         startOneNode();
         onManager("skep service create -d --no-resolve-image --name web -p 8080:80 web:v1");
 
         // An engine sends this signal when it stops. Unlike "docker stop", the signal leaves the restart policy active.
-        run("kill $(docker inspect --format {{.State.Pid}} $(docker ps -q --filter name=tcp-8080))");
-        SwarmFixture.eventually(
-                "the port is closed",
-                () -> !run("docker ps -a --filter status=exited --filter name=tcp-8080 -q")
-                        .isEmpty());
-        run("skep-sandbox restart node1");
+        String forwarder = run("docker ps -q --filter name=tcp-8080").strip();
+        run("kill $(docker inspect --format {{.State.Pid}} " + forwarder + ")");
+        SwarmFixture.eventually("the port is closed", () -> !run("docker ps -q").contains(forwarder));
 
-        assertThat(run(CURL_COMMAND + "--retry 30 --retry-delay 1 --retry-all-errors localhost:8080"))
+        assertThat(run(CURL_COMMAND + "--retry 60 --retry-delay 1 --retry-all-errors localhost:8080"))
                 .contains("web v1");
+    }
+
+    @Test
+    void removalWithoutTheEngineChangesNothingAndNamesTheAlternative() {
+        run("skep-sandbox start --containers --nodes 1 --image skep-test-node");
+
+        String output = run("""
+                sed -i.kept s,^engine=.*,engine=unix:///gone.sock, $TMPDIR/skep-sandbox-*/sandbox
+                skep-sandbox rm || echo status $?
+                cd $TMPDIR/skep-sandbox-*; mv sandbox.kept sandbox
+                skep-sandbox ports
+                """);
+
+        assertThat(output).contains("unix:///gone.sock", "delete the directory", "status 1", "STATUS");
     }
 
     @Test
@@ -295,6 +310,22 @@ class ContainerSandboxIT {
                 """ + afterKill);
 
         assertThat(run(ENGINE_OBJECTS)).isNotEqualTo(objectsBefore);
+    }
+
+    /** The other machine has the same user ID and path, but neither this sandbox's directory nor this home directory. */
+    @Test
+    void removalOnAnotherMachineLeavesTheSandbox() {
+        run("skep-sandbox start --containers --nodes 1 --image skep-test-node");
+        String objects = run(ENGINE_OBJECTS);
+
+        run("""
+                directory=$(echo $TMPDIR/skep-sandbox-*)
+                mv $directory $TMPDIR/moved
+                HOME=$TMPDIR/moved skep-sandbox rm
+                mv $TMPDIR/moved $directory
+                """);
+
+        assertThat(run(ENGINE_OBJECTS)).isEqualTo(objects);
     }
 
     /** Moves the client to the second host, and hides the client's files and Skep from the engine. */
