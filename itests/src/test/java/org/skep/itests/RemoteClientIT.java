@@ -212,18 +212,42 @@ class RemoteClientIT {
 
     @Test
     void leavesTheTerminalAsItWas() {
-        List<String> line = new ArrayList<>(List.of(
-                "sh",
-                "-c",
-                "saved=$(stty -g); \"$@\"; echo status $?; [ $saved = $(stty -g) ] && echo restored; read _",
-                "sh"));
-        line.addAll(command(directory, "-H", "olga@node"));
-        try (TmuxTerminal terminal = new TmuxTerminal(directory, 100, 24, line)) {
+        try (TmuxTerminal terminal = atTerminal("\"$@\"")) {
             terminal.awaitScreen("swarm>");
             terminal.type("exit\r");
 
             assertThat(terminal.awaitScreen("status 0\nrestored")).doesNotContain("stty");
         }
+    }
+
+    @Test
+    void aSignalEndsThePromptWithoutAKey() throws IOException {
+        // With an option, the launcher records no cache, and so becomes the JVM.
+        try (TmuxTerminal terminal =
+                atTerminal("sh -c 'echo $$ >" + directory + "/pid; exec \"$@\"' sh \"$@\"", "SKEP_OPTS=-Xss1m")) {
+            terminal.awaitScreen("swarm>");
+            long pid = Long.parseLong(Files.readString(directory.resolve("pid")).strip());
+
+            ProcessHandle.of(pid).orElseThrow().destroy();
+
+            terminal.awaitScreen("status 143\nrestored");
+        }
+    }
+
+    @Test
+    void printsOnlyTheOutputIntoAPipeAtATerminal() {
+        try (TmuxTerminal terminal = atTerminal("\"$@\" whoami | cat")) {
+            assertThat(terminal.awaitScreen("restored").strip()).isEqualTo("olga (operator)\nstatus 0\nrestored");
+        }
+    }
+
+    /** Runs a script whose arguments are the client's command line. Prints the status and the terminal's state. */
+    private TmuxTerminal atTerminal(String script, String... variables) {
+        String report = "; echo status $?; [ $saved = $(stty -g) ] && echo restored; read _";
+        List<String> line = new ArrayList<>(List.of("sh", "-c", "saved=$(stty -g); " + script + report, "sh"));
+        line.addAll(command(directory, variables));
+        line.addAll(List.of("-H", "olga@node"));
+        return new TmuxTerminal(directory, 100, 24, line);
     }
 
     @Test

@@ -43,6 +43,12 @@ record CommandPaths(List<String> words, Path workingDirectory, Map<String, Strin
         List<Path> projects = new ArrayList<>(
                 resolve(Flags.values(ownWords(), "--project-directory").stream(), List.of(workingDirectory)));
         composeFiles().forEach(file -> projects.add(file.getParent()));
+        if (composeFileNames().isEmpty()) {
+            // A .env file can select the Compose files.
+            baseDirectories().stream()
+                    .filter(directory -> Files.isRegularFile(directory.resolve(".env")))
+                    .forEach(projects::add);
+        }
         if (composeFileNames().contains("-") || isStack() && words.contains("-")) {
             projects.add(workingDirectory);
         }

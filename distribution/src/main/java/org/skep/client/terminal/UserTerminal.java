@@ -17,6 +17,7 @@ import org.jline.terminal.Attributes.OutputFlag;
 import org.jline.terminal.Size;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
+import org.jline.utils.OSUtils;
 import org.jline.utils.Signals;
 
 /** The standard streams of a remote client, and their terminal on any operating system. */
@@ -111,9 +112,12 @@ public final class UserTerminal {
         return previous;
     }
 
-    /** In raw mode, only JLine gets the cursor keys from the console of Windows. */
+    /**
+     * In raw mode, only JLine gets the cursor keys from the console of Windows. Elsewhere, a read from JLine would block
+     * JLine's shutdown hook.
+     */
     synchronized InputStream in() {
-        return mode == Mode.RAW ? terminal.join().input() : System.in;
+        return mode == Mode.RAW && OSUtils.IS_WINDOWS ? terminal.join().input() : System.in;
     }
 
     public void print(byte[] bytes) throws IOException {

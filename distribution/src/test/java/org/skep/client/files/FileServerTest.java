@@ -52,7 +52,9 @@ class FileServerTest {
                 "app/.env",
                 "app/web/x",
                 "other/site.yml",
-                "other/y")) {
+                "other/y",
+                "selected/.env",
+                "selected/deploy/a.yaml")) {
             Files.createDirectories(home.resolve(name).getParent());
             Files.writeString(home.resolve(name), name);
         }
@@ -108,6 +110,8 @@ class FileServerTest {
             other   | stack deploy -c - shop                          | other/y
             .       | stack deploy -c stack.yml shop                  | .env
             app     | compose cp ../other web:/srv                    | other/y
+            selected | stack config                                   | selected/.env
+            selected | compose up                                     | selected/deploy/a.yaml
             """)
     void servesNamedFilesAndProjects(String directory, String line, String file) throws IOException {
         run(directory, line);
@@ -126,6 +130,8 @@ class FileServerTest {
             app | compose exec web tail -f ../other/y   | other/site.yml
             .   | stack deploy -c stack.yml shop        | notes
             app | compose cp web:/srv ../other          | other/y
+            .   | compose up                            | notes
+            other | compose up                          | other/y
             """)
     void refusesOtherFiles(String directory, String line, String file) {
         run(directory, line);
