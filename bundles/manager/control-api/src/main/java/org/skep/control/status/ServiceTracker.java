@@ -241,13 +241,15 @@ final class ServiceTracker {
             return Duration.ZERO;
         }
         Instant since = runningSince.get();
-        if (goal == Goal.RUNNING || goal == Goal.CONVERGED) {
+        Instant lastStart = tasks(serviceState)
+                .map(SlotEvaluator::stateSince)
+                .max(Instant::compareTo)
+                .orElse(Instant.EPOCH);
+        Instant changed = Times.instant(serviceState.service().getMeta().getUpdatedAt());
+        boolean startedNoTask = lastStart.isBefore(changed) && !serviceState.updating();
+        if (lastStart.isBefore(since) && (startedNoTask || goal == Goal.RUNNING || goal == Goal.CONVERGED)) {
             // Also count the time for which the tasks ran before the command began.
-            Instant lastStart = tasks(serviceState)
-                    .map(SlotEvaluator::stateSince)
-                    .max(Instant::compareTo)
-                    .orElse(Instant.EPOCH);
-            since = lastStart.isBefore(since) ? lastStart : since;
+            since = lastStart;
         }
         Duration left = monitor().minus(Duration.between(since, now));
         return left.isNegative() ? Duration.ZERO : left;

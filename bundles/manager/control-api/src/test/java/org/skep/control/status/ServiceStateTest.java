@@ -405,6 +405,27 @@ class ServiceStateTest {
         assertThat(tracker.status(NOW).succeeded()).isTrue();
     }
 
+    @Test
+    void changeThatStartsNoTaskCountsTheEarlierRunningTime() {
+        web.getMetaBuilder().setUpdatedAt(Times.timestamp(NOW.plusSeconds(3)));
+        DeploymentTracker tracker = new DeploymentTracker(DeploymentTracker.Options.DEFAULT);
+
+        tracker.observe(Goal.CHANGED, after(3, task(1, TaskState.RUNNING)), NOW.plusSeconds(3));
+
+        assertThat(tracker.status(NOW.plusSeconds(4)).succeeded()).isFalse();
+        assertThat(tracker.status(NOW.plusSeconds(5)).succeeded()).isTrue();
+    }
+
+    @Test
+    void taskOfAChangeIsMonitoredAlthoughTheLeadersClockIsBehind() {
+        DeploymentTracker tracker = new DeploymentTracker(DeploymentTracker.Options.DEFAULT);
+
+        tracker.observe(Goal.CHANGED, after(60, task(1, TaskState.RUNNING)), NOW.plusSeconds(60));
+
+        assertThat(tracker.status(NOW.plusSeconds(64)).succeeded()).isFalse();
+        assertThat(tracker.status(NOW.plusSeconds(65)).succeeded()).isTrue();
+    }
+
     private static JobStatus.Builder jobStatus(long newestRun) {
         return JobStatus.newBuilder().setJobIteration(iteration(newestRun));
     }
