@@ -42,6 +42,10 @@ public final class HelperProcess implements AutoCloseable {
 
     @Override
     public void close() {
+        // The search for children reads all processes of the host, and an ended process has no children.
+        if (!process.isAlive()) {
+            return;
+        }
         List<ProcessHandle> children = process.descendants().toList();
         process.toHandle().destroyForcibly();
         children.forEach(ProcessHandle::destroyForcibly);

@@ -10,5 +10,6 @@ record DriverContext(
         ScheduledExecutorService timer,
         HostPortAllocator ports,
         Cgroups cgroups,
+        SessionIndex sessions,
         ProcessSpec.LogSize logSize,
         Consumer<ProcessTaskController> onClosed) {}

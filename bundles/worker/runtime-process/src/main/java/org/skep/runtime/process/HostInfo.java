@@ -14,11 +14,11 @@ final class HostInfo {
 
     /** Whether the effective UID of this process is 0. */
     static boolean isRoot() {
-        return readNumber("/proc/self/status", "Uid:\\s+\\d+\\s+(\\d+).*") == 0;
+        return readNumber("/proc/self/status", "Uid:", 1) == 0;
     }
 
     static long memoryBytes() {
-        return readNumber("/proc/meminfo", "MemTotal:\\s+(\\d+) kB") << 10;
+        return readNumber("/proc/meminfo", "MemTotal:", 0) << 10;
     }
 
     static String os() {
@@ -45,15 +45,19 @@ final class HostInfo {
         return stat.substring(stat.lastIndexOf(')') + 2).split(" ");
     }
 
-    private static long readNumber(String file, String pattern) {
+    /** Returns a number of the line that starts with the name, or 0 without such a line. The first column is 0. */
+    static long number(String text, String name, int column) {
+        return text.lines()
+                .filter(line -> line.startsWith(name))
+                .mapToLong(line -> Long.parseLong(
+                        line.substring(name.length()).strip().replace('\t', ' ').split(" ")[column]))
+                .findFirst()
+                .orElse(0);
+    }
+
+    private static long readNumber(String file, String name, int column) {
         try {
-            return read(Path.of(file))
-                    .lines()
-                    .filter(line -> line.matches(pattern))
-                    .map(line -> line.replaceAll(pattern, "$1"))
-                    .mapToLong(Long::parseLong)
-                    .findFirst()
-                    .orElse(0);
+            return number(read(Path.of(file)), name, column);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

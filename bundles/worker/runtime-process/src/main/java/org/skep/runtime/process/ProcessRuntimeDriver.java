@@ -90,6 +90,7 @@ public final class ProcessRuntimeDriver implements RuntimeDriver {
                 timer,
                 new HostPortAllocator(publishAddress),
                 new Cgroups(cgroupRoot),
+                new SessionIndex(Path.of("/proc"), System::nanoTime),
                 logSize,
                 tasks::remove);
     }

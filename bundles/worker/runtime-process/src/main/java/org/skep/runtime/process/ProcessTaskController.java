@@ -261,6 +261,7 @@ final class ProcessTaskController implements TaskController {
                 ? Optional.empty()
                 : liveProcess()
                         .map(process -> ProcessUsage.of(
+                                context.sessions(),
                                 process.pid(),
                                 context.cgroups().measure(task.id()),
                                 task.limits().limitMemoryBytes()));

@@ -1,8 +1,6 @@
 package org.skep.runtime.process;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
@@ -22,8 +20,6 @@ final class ProcessUsage {
 
     /** The length of a clock tick. The kernel's USER_HZ is 100 on all current Linux architectures. */
     private static final long NANOS_PER_TICK = 10_000_000;
-
-    private static final int SESSION_FIELD = 3;
 
     /** The CPU fields are utime, stime, cutime and cstime. */
     private static final int FIRST_CPU_FIELD = 11;
@@ -45,9 +41,9 @@ final class ProcessUsage {
      * @param cgroupUsage the more accurate CPU time and memory from the task's cgroup, if it has one
      * @param memoryLimit 0 for no limit
      */
-    static TaskUsage of(long sessionId, Optional<Cgroups.Usage> cgroupUsage, long memoryLimit) {
+    static TaskUsage of(SessionIndex sessions, long sessionId, Optional<Cgroups.Usage> cgroupUsage, long memoryLimit) {
         ProcessUsage usage = new ProcessUsage(sessionId);
-        usage.addAll();
+        sessions.processesOf(usage.sessionId).forEach(usage::add);
         return new TaskUsage(
                 Instant.now(),
                 cgroupUsage.map(Cgroups.Usage::cpuNanos).orElse(usage.cpuNanos),
@@ -60,41 +56,24 @@ final class ProcessUsage {
                 usage.threads);
     }
 
-    private void addAll() {
-        try (DirectoryStream<Path> processes = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
-            for (Path process : processes) {
-                add(process);
-            }
-        } catch (IOException e) {
-            LOG.warn("cannot read /proc: {}", e.toString());
-        }
-    }
-
     private void add(Path process) {
         try {
             String[] fields = HostInfo.stat(process);
-            if (!fields[SESSION_FIELD].equals(sessionId)) {
+            if (!fields[SessionIndex.SESSION_FIELD].equals(sessionId)) {
                 return;
             }
             cpuNanos += NANOS_PER_TICK
                     * Arrays.stream(fields, FIRST_CPU_FIELD, LAST_CPU_FIELD + 1)
                             .mapToLong(Long::parseLong)
                             .sum();
-            memoryBytes += readNumber(process.resolve("status"), "VmRSS:") << 10;
-            threads += readNumber(process.resolve("status"), "Threads:");
-            readBytes += readNumber(process.resolve("io"), "read_bytes:");
-            writtenBytes += readNumber(process.resolve("io"), "write_bytes:");
+            String status = HostInfo.read(process.resolve("status"));
+            memoryBytes += HostInfo.number(status, "VmRSS:", 0) << 10;
+            threads += HostInfo.number(status, "Threads:", 0);
+            String io = HostInfo.read(process.resolve("io"));
+            readBytes += HostInfo.number(io, "read_bytes:", 0);
+            writtenBytes += HostInfo.number(io, "write_bytes:", 0);
         } catch (IOException e) {
             LOG.trace("{} has exited or is not readable", process, e);
         }
-    }
-
-    private static long readNumber(Path file, String name) throws IOException {
-        return HostInfo.read(file)
-                .lines()
-                .filter(line -> line.startsWith(name))
-                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
-                .findFirst()
-                .orElse(0);
     }
 }
