@@ -3,6 +3,7 @@ package org.skep.logs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +32,8 @@ final class LogMerger {
     private static final long MAX_BUFFERED_BYTES = 16 << 20;
     /** A reader may always buffer this much, so that stalled readers cannot block it. */
     private static final long MIN_BUFFERED_BYTES = 128 << 10;
+    /** A batch leaves the limits of the buffers, so the batch must be small. */
+    private static final long MAX_BATCH_BYTES = 128 << 10;
     /** The estimated memory of a line with its timestamp and IDs, excluding its text. */
     private static final long LINE_OVERHEAD_BYTES = 500;
 
@@ -175,6 +178,25 @@ final class LogMerger {
             }
             warningSink.accept(warning);
         }
+    }
+
+    /** Like {@link #take}, but adds the following lines that are due. Returns an empty list at the end. */
+    List<LogMessage> takeBatch(Consumer<String> warningSink) throws InterruptedException {
+        LogMessage first = take(warningSink);
+        if (first == null) {
+            return List.of();
+        }
+        List<LogMessage> batch = new ArrayList<>(List.of(first));
+        lock.lock();
+        try {
+            long limit = bufferedBytes - MAX_BATCH_BYTES;
+            while (bufferedBytes > limit && !lines.isEmpty() && nanosLeft() <= 0) {
+                batch.add(next());
+            }
+        } finally {
+            lock.unlock();
+        }
+        return batch;
     }
 
     private void awaitLineOrWarning() throws InterruptedException {

@@ -96,7 +96,7 @@ public final class LogOperations {
         readers.forEach(reader -> reader.fail(noBroker()));
     }
 
-    public void read(String reference, Logs.Query query, Consumer<LogMessage> sink, Consumer<String> warnings)
+    public void read(String reference, Logs.Query query, Consumer<List<LogMessage>> sink, Consumer<String> warnings)
             throws InterruptedException {
         LogSelector selector = selector(store.view(), reference, query.includeArchive());
         boolean removed = RemovedLogs.areSelectedBy(selector);
@@ -127,8 +127,10 @@ public final class LogOperations {
         try (LogBroker.Subscription subscription =
                         source.subscribe(selector, options(query, follow), receiver, lines::warn, lines::end);
                 Store.Watch nodeWatch = follow ? watchForDownNodes(selector, lines) : () -> {}) {
-            for (LogMessage line = lines.take(warnings); line != null; line = lines.take(warnings)) {
-                sink.accept(line);
+            for (List<LogMessage> batch = lines.takeBatch(warnings);
+                    !batch.isEmpty();
+                    batch = lines.takeBatch(warnings)) {
+                sink.accept(batch);
             }
             requireStillLeading();
             lines.endWarnings().forEach(warnings);

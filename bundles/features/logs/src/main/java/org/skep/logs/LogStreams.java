@@ -48,13 +48,13 @@ public final class LogStreams implements ControlMethods {
     }
 
     private void start(ReadLogsRequest request, ServerCallStreamObserver<ReadLogsMessage> responses) {
-        LogBatcher lines = new LogBatcher(responses);
+        LogSender sender = new LogSender(responses);
         // The context identifies the calling user.
         Thread reader = Threads.create(
                 "skep-logs-" + threadCounter.incrementAndGet(),
-                Context.current().fork().wrap(() -> read(request, responses, lines)));
+                Context.current().fork().wrap(() -> read(request, responses, sender)));
         responses.setOnCancelHandler(reader::interrupt);
-        responses.setOnReadyHandler(lines::ready);
+        responses.setOnReadyHandler(sender::ready);
         readers.add(reader);
         reader.start();
         if (closed) {
@@ -62,7 +62,7 @@ public final class LogStreams implements ControlMethods {
         }
     }
 
-    private void read(ReadLogsRequest request, ServerCallStreamObserver<ReadLogsMessage> responses, LogBatcher lines) {
+    private void read(ReadLogsRequest request, ServerCallStreamObserver<ReadLogsMessage> responses, LogSender sender) {
         try {
             Logs.Query query = new Logs.Query(
                     request.getFollow(),
@@ -71,13 +71,13 @@ public final class LogStreams implements ControlMethods {
                     request.hasUntil() ? Times.instant(request.getUntil()) : Instant.MAX,
                     request.getGrep(),
                     request.getIncludeArchive());
-            logs.read(request.getReference(), query, lines::line, lines::warning);
-            lines.end(responses::onCompleted);
+            logs.read(request.getReference(), query, sender::lines, sender::warning);
+            sender.end(responses::onCompleted);
         } catch (InterruptedException e) {
-            lines.end(() -> GrpcResponses.sendError(
+            sender.end(() -> GrpcResponses.sendError(
                     responses, SkepException.state(ErrorCodes.NO_LEADER, "this manager no longer collects logs", "")));
         } catch (RuntimeException e) {
-            lines.end(() -> GrpcResponses.sendError(responses, e));
+            sender.end(() -> GrpcResponses.sendError(responses, e));
         } finally {
             readers.remove(Thread.currentThread());
         }

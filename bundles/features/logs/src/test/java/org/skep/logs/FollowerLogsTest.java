@@ -105,7 +105,13 @@ class FollowerLogsTest {
 
     private List<String> warnings(Logs.Query query, Queue<String> read) throws InterruptedException {
         List<String> warnings = new ArrayList<>();
-        b.control.logs().read("web", query, line -> read.add(line.getData().toStringUtf8()), warnings::add);
+        b.control
+                .logs()
+                .read(
+                        "web",
+                        query,
+                        batch -> batch.forEach(line -> read.add(line.getData().toStringUtf8())),
+                        warnings::add);
         return warnings;
     }
 
@@ -200,7 +206,7 @@ class FollowerLogsTest {
                 .read(
                         Logs.STACK + "shop",
                         new Logs.Query(false, -1, Instant.MIN),
-                        line -> lines.add(line.getData().toStringUtf8()),
+                        batch -> batch.forEach(line -> lines.add(line.getData().toStringUtf8())),
                         warning -> {});
 
         speaker.join();

@@ -62,6 +62,28 @@ class LogMergerTest {
     }
 
     @Test
+    void batchEndsBeforeALineThatIsNotDue() throws Exception {
+        LogMerger merge = new LogMerger(new AtomicLong(), false, Duration.ZERO);
+        for (int second = 1; second <= 4; second++) {
+            merge.put(line("a", second, "x".repeat(32 << 10)));
+        }
+
+        // A full buffer releases its older half.
+        assertThat(merge.takeBatch(_ -> {})).hasSize(2);
+    }
+
+    @Test
+    void batchHasTheLinesBeforeAFailure() throws Exception {
+        LogMerger merge = new LogMerger(freeBytes, false, Duration.ZERO);
+        merge.put(line("a", 1, "a1"));
+        merge.put(line("a", 2, "a2"));
+        merge.fail(SkepException.state("NO_LEADER", "no leader", ""));
+
+        assertThat(merge.takeBatch(_ -> {})).containsExactly(line("a", 1, "a1"), line("a", 2, "a2"));
+        assertRefused("NO_LEADER", "no leader", () -> merge.takeBatch(_ -> {}));
+    }
+
+    @Test
     void aTaskWhoseClockGoesBackKeepsItsOrder() throws Exception {
         LogMerger merge = new LogMerger(freeBytes, false, Duration.ZERO);
         merge.put(line("a", 5, "first"));

@@ -94,7 +94,8 @@ class LogOperationsTest {
                         logs.read(
                                 reference,
                                 query,
-                                line -> read.add(line.getData().toStringUtf8()),
+                                lines -> lines.forEach(
+                                        line -> read.add(line.getData().toStringUtf8())),
                                 warningQueue::add);
                         result.complete(List.copyOf(warningQueue));
                     } catch (InterruptedException | RuntimeException e) {

@@ -67,7 +67,7 @@ class LogsClientTest {
         CompletableFuture<Void> end = new CompletableFuture<>();
         reader = new Thread(() -> {
             try {
-                manager.control.logs().read("web", query, lines, warnings::add);
+                manager.control.logs().read("web", query, batch -> batch.forEach(lines), warnings::add);
                 end.complete(null);
             } catch (Exception e) {
                 end.completeExceptionally(e);

@@ -73,7 +73,8 @@ record LogStreamHandler(Logs logs) {
             logs.read(
                     serviceOrTask,
                     new Logs.Query(true, TAIL_LINES, Instant.MIN).withArchive(),
-                    message -> enqueue(queue, new QueuedEvent("line", toJsonRow(message))),
+                    messages ->
+                            messages.forEach(message -> enqueue(queue, new QueuedEvent("line", toJsonRow(message)))),
                     warning -> enqueue(queue, new QueuedEvent("warning", warning)));
         } catch (SkepException e) {
             enqueue(queue, new QueuedEvent("problem", e.line()));

@@ -1,6 +1,7 @@
 package org.skep.control;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.function.Consumer;
 import org.skep.protocol.LogMessage;
 
@@ -17,13 +18,13 @@ public interface Logs {
      * Sends log lines to {@code sink} until the logs end, or indefinitely when following.
      *
      * @param reference a service, a task, or {@link #STACK} followed by a stack name
-     * @param sink called on the calling thread, as is {@code warnings}
+     * @param sink receives the lines that are available together; called on the calling thread, as is {@code warnings}
      * @param warnings receives a message for each unreachable node: immediately when following, otherwise at the end
      * @throws org.skep.api.SkepException {@code NOT_FOUND}, {@code PATTERN_INVALID}, {@code PATTERN_TOO_COSTLY} or
      *     {@link #TOO_MANY_READERS}
      * @throws InterruptedException if the thread is interrupted, which stops the stream
      */
-    void read(String reference, Query query, Consumer<LogMessage> sink, Consumer<String> warnings)
+    void read(String reference, Query query, Consumer<List<LogMessage>> sink, Consumer<String> warnings)
             throws InterruptedException;
 
     /**

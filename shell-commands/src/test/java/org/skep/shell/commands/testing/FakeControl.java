@@ -373,11 +373,11 @@ public final class FakeControl extends StubControl {
 
     @Override
     public Logs logs() {
-        return (String reference, Logs.Query query, Consumer<LogMessage> sink, Consumer<String> warnings) -> {
+        return (String reference, Logs.Query query, Consumer<List<LogMessage>> sink, Consumer<String> warnings) -> {
             logSource = reference;
             logQuery = query;
             logWarnings.forEach(warnings);
-            logs.forEach(sink);
+            sink.accept(logs);
         };
     }
 

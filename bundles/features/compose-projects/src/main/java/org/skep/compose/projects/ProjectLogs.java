@@ -40,12 +40,11 @@ public final class ProjectLogs {
                 .read(
                         Logs.STACK + projectServices.project(),
                         query,
-                        message -> {
-                            if (serviceIds.isEmpty()
-                                    || serviceIds.contains(message.getContext().getServiceId())) {
-                                printer.print(message);
-                            }
-                        },
+                        messages -> printer.print(messages.stream()
+                                .filter(message -> serviceIds.isEmpty()
+                                        || serviceIds.contains(
+                                                message.getContext().getServiceId()))
+                                .toList()),
                         printer::warn);
         printer.endLines();
     }

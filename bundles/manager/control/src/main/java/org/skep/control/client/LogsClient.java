@@ -19,7 +19,7 @@ import org.skep.protocol.control.ReadLogsRequest;
 record LogsClient(LeaderStub api) implements Logs {
 
     @Override
-    public void read(String reference, Query query, Consumer<LogMessage> sink, Consumer<String> warnings)
+    public void read(String reference, Query query, Consumer<List<LogMessage>> sink, Consumer<String> warnings)
             throws InterruptedException {
         LogResumeTracker position = new LogResumeTracker(query, sink);
         List<String> reportedWarnings = new ArrayList<>();
@@ -38,13 +38,13 @@ record LogsClient(LeaderStub api) implements Logs {
     }
 
     /** @return false if the leader was lost before the end */
-    private boolean readAll(ReadLogsRequest request, Consumer<LogMessage> lines, Consumer<String> warnings)
+    private boolean readAll(ReadLogsRequest request, Consumer<List<LogMessage>> lines, Consumer<String> warnings)
             throws InterruptedException {
         BlockingClientCall<?, ReadLogsMessage> messages = api.stub().readLogs(request);
         try {
             while (messages.hasNext()) {
                 ReadLogsMessage message = messages.read();
-                message.getLinesList().forEach(lines);
+                lines.accept(message.getLinesList());
                 message.getWarningsList().forEach(warnings);
             }
             return true;

@@ -3,6 +3,7 @@ package org.skep.agent.request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.skep.protocol.LogMessage;
 import org.skep.protocol.PublishLogsMessage;
 import org.skep.protocol.session.WorkerSession;
@@ -10,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the log lines of one subscription to the manager. A line is sent immediately; lines that arrive during a send
- * are batched. The buffer is bounded, so a slow reader blocks the producer. Thread-safe.
+ * Sends the log lines of one subscription to the manager. A message costs more than a line, so lines are collected until
+ * the executor runs, or until the buffer is half full. The buffer is bounded, so a slow reader blocks the producer. Thread-safe.
  */
 final class LogPublisher {
 
@@ -20,19 +21,25 @@ final class LogPublisher {
 
     private final String subscriptionId;
     private final WorkerSession session;
+    private final Executor soon;
     private List<LogMessage> buffered = new ArrayList<>();
     private int bufferedBytes;
+    private boolean sendScheduled;
     private boolean sending;
     private boolean endRequested;
     private boolean closed;
 
-    LogPublisher(String subscriptionId, WorkerSession session) {
+    /** @param soon runs work after a short delay, and without a delay if it has been idle */
+    LogPublisher(String subscriptionId, WorkerSession session, Executor soon) {
+        this.soon = soon;
         this.subscriptionId = subscriptionId;
         this.session = session;
     }
 
     /** Queues a line, and blocks while the buffer is full. Drops the line if the subscription has ended. */
     void add(LogMessage line) throws InterruptedException {
+        boolean halfFull;
+        boolean schedule;
         synchronized (this) {
             while (bufferedBytes >= MAX_BUFFERED_BYTES && !closed) {
                 wait();
@@ -42,6 +49,21 @@ final class LogPublisher {
             }
             buffered.add(line);
             bufferedBytes += line.getSerializedSize();
+            halfFull = bufferedBytes >= MAX_BUFFERED_BYTES / 2;
+            schedule = !sendScheduled;
+            sendScheduled = true;
+        }
+        if (schedule) {
+            soon.execute(this::sendScheduledLines);
+        }
+        if (halfFull) {
+            send();
+        }
+    }
+
+    private void sendScheduledLines() {
+        synchronized (this) {
+            sendScheduled = false;
         }
         send();
     }

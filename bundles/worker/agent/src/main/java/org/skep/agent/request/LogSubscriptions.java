@@ -140,7 +140,7 @@ public final class LogSubscriptions {
             this.id = message.getId();
             this.selector = message.getSelector();
             this.options = message.getOptions();
-            this.publisher = new LogPublisher(message.getId(), session);
+            this.publisher = new LogPublisher(message.getId(), session, loop::executeSoon);
         }
 
         void offer(TaskManager taskManager) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.api.testing.Eventually.eventually;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +26,7 @@ class LogPublisherTest {
 
     private final List<PublishLogsMessage> sent = new CopyOnWriteArrayList<>();
     private final List<CompletableFuture<Void>> accepted = new CopyOnWriteArrayList<>();
-    private final LogPublisher lines = new LogPublisher("s", new Reader());
+    private final LogPublisher lines = new LogPublisher("s", new Reader(), Runnable::run);
 
     @Test
     void sendsFirstLineImmediatelyAndBatchesTheRest() throws Exception {
@@ -37,6 +38,28 @@ class LogPublisherTest {
         assertThat(sent).hasSize(2);
         assertThat(sent.get(1).getMessagesCount()).isEqualTo(2);
         assertThat(sent).noneMatch(PublishLogsMessage::getClose);
+    }
+
+    @Test
+    void collectsLinesUntilTheExecutorRuns() throws Exception {
+        List<Runnable> scheduled = new ArrayList<>();
+        LogPublisher publisher = new LogPublisher("s", new Reader(), scheduled::add);
+        publisher.add(line("a"));
+        publisher.add(line("b"));
+        assertThat(sent).isEmpty();
+
+        assertThat(scheduled).hasSize(1).first().satisfies(Runnable::run);
+
+        assertThat(sent).extracting(PublishLogsMessage::getMessagesCount).containsExactly(2);
+    }
+
+    @Test
+    void sendsAHalfFullBufferWithoutTheExecutor() throws Exception {
+        LogPublisher publisher = new LogPublisher("s", new Reader(), _ -> {});
+
+        publisher.add(line("x".repeat(64 << 10)));
+
+        assertThat(sent).hasSize(1);
     }
 
     @Test

@@ -1,6 +1,8 @@
 package org.skep.command.support.log;
 
+import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,11 @@ public final class LogPrinter {
     /** For each stream whose last line is unfinished, the ID of the task that wrote the line. */
     private final Map<LogStream, String> unfinishedLineTaskIds = new EnumMap<>(LogStream.class);
 
+    /** Collects the lines of a batch, because a write to the session costs more than a line. */
+    private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+
+    private LogStream bufferedStream = LogStream.LOG_STREAM_STDOUT;
+
     public LogPrinter(Session session, Function<LogContext, String> prefix, boolean timestamps, boolean details) {
         this.session = session;
         this.prefix = prefix;
@@ -37,42 +44,60 @@ public final class LogPrinter {
 
     public synchronized void warn(String warning) {
         endLine(LogStream.LOG_STREAM_STDERR);
+        flush();
         session.err().println("warning: " + warning);
         session.err().flush();
     }
 
-    public synchronized void print(LogMessage message) {
+    public synchronized void print(List<LogMessage> messages) {
+        messages.forEach(this::add);
+        flush();
+    }
+
+    private void add(LogMessage message) {
         LogStream stream = message.getStream();
         String taskId = message.getContext().getTaskId();
-        PrintStream out = output(stream);
         if (!taskId.equals(unfinishedLineTaskIds.get(stream))) {
             endLine(stream);
-            out.print(header(message));
+            buffer(stream).writeBytes(header(message).getBytes(StandardCharsets.UTF_8));
         }
         byte[] data = message.getData().toByteArray();
-        out.write(data, 0, data.length);
+        buffer(stream).writeBytes(data);
         if (data.length > 0 && data[data.length - 1] == '\n') {
             unfinishedLineTaskIds.remove(stream);
         } else {
             unfinishedLineTaskIds.put(stream, taskId);
         }
-        out.flush();
     }
 
     /** Adds the line feed that the last line of a stream may lack. */
     public synchronized void endLines() {
         List.copyOf(unfinishedLineTaskIds.keySet()).forEach(this::endLine);
+        flush();
     }
 
     private void endLine(LogStream stream) {
         if (unfinishedLineTaskIds.remove(stream) != null) {
-            output(stream).write('\n');
-            output(stream).flush();
+            buffer(stream).write('\n');
         }
     }
 
-    private PrintStream output(LogStream stream) {
-        return stream == LogStream.LOG_STREAM_STDERR ? session.err() : session.out();
+    /** Keeps the order of the two streams. */
+    private ByteArrayOutputStream buffer(LogStream stream) {
+        if (stream != bufferedStream) {
+            flush();
+            bufferedStream = stream;
+        }
+        return buffer;
+    }
+
+    private void flush() {
+        if (buffer.size() > 0) {
+            PrintStream out = bufferedStream == LogStream.LOG_STREAM_STDERR ? session.err() : session.out();
+            out.write(buffer.toByteArray(), 0, buffer.size());
+            out.flush();
+            buffer.reset();
+        }
     }
 
     private String header(LogMessage message) {

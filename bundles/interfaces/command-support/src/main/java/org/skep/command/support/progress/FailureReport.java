@@ -87,8 +87,8 @@ public record FailureReport(Control control, Session session) {
                     .read(
                             taskId,
                             new Logs.Query(false, MAX_LOG_LINES, Instant.MIN),
-                            message -> lines.add(
-                                    "  | " + truncate(message.getData().toStringUtf8())),
+                            messages -> messages.forEach(message -> lines.add(
+                                    "  | " + truncate(message.getData().toStringUtf8()))),
                             warning -> lines.add("  (" + warning + ")"));
         } catch (SkepException e) {
             lines.add("  (the log is not available: " + e.getMessage() + ")");

@@ -2,6 +2,7 @@ package org.skep.docker.api.swarm;
 
 import static org.skep.control.access.Permission.READ;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -67,10 +68,12 @@ public record LogEndpoints(Control control, DisconnectWatcher disconnectWatcher)
                             .read(
                                     id,
                                     query,
-                                    line -> {
-                                        if (isSelected(line, includeStdout, includeStderr)) {
-                                            write(stream, encoder.encode(line));
-                                        }
+                                    lines -> {
+                                        ByteArrayOutputStream frames = new ByteArrayOutputStream();
+                                        lines.stream()
+                                                .filter(line -> isSelected(line, includeStdout, includeStderr))
+                                                .forEach(line -> frames.writeBytes(encoder.encode(line)));
+                                        write(stream, frames.toByteArray());
                                     },
                                     warning -> write(stream, encoder.warning(warning)));
                 } catch (SkepException e) {

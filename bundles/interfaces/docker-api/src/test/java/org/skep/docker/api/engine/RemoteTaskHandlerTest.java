@@ -90,11 +90,11 @@ class RemoteTaskHandlerTest {
             }
             throw SkepException.user("NOT_FOUND", "no task " + request.getReference(), "");
         });
-        Logs logs = (reference, query, lines, warnings) -> lines.accept(LogMessage.newBuilder()
+        Logs logs = (reference, query, lines, warnings) -> lines.accept(List.of(LogMessage.newBuilder()
                 .setStream(LogStream.LOG_STREAM_STDERR)
                 .setData(ByteString.copyFromUtf8(
                         "the last " + query.tail() + " of " + reference + " to " + query.until() + "\n"))
-                .build());
+                .build()));
         Map<String, Object> parts = Map.of(
                 "tasks",
                 new StubControl(leader).tasks(),

@@ -35,6 +35,22 @@ class LogLineAssemblerTest {
     }
 
     @Test
+    void readsTheTimeOfEachLine() {
+        List<String> stamps = List.of(
+                "2026-11-20T15:00:00.999999998Z",
+                "2026-11-20T15:00:00.999999999Z",
+                "2026-11-20T15:00:01.000000000Z",
+                "2026-11-20T15:00:01.5Z",
+                "2026-11-21T15:00:01.000000007Z");
+        List<Instant> times = new ArrayList<>();
+        LogLineAssembler reader = new LogLineAssembler((time, _) -> times.add(time));
+
+        stamps.forEach(stamp -> reader.add((stamp + " text\n").getBytes(StandardCharsets.UTF_8)));
+
+        assertThat(times).isEqualTo(stamps.stream().map(Instant::parse).toList());
+    }
+
+    @Test
     void flushesIncompleteLine() {
         feed(ONE + "no line feed", 5);
         assertThat(lines).isEmpty();
