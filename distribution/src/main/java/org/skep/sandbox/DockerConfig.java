@@ -17,16 +17,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Reads the variables and files of the Docker CLI, as the CLI does. */
 record DockerConfig(Map<String, String> variables) {
 
     static final String REPLACED_HOST = "SKEP_SANDBOX_DOCKER_HOST";
 
+    private static final Pattern NODE_SOCKET = Pattern.compile("unix://.*/node\\d/docker\\.sock");
     private static final String DEFAULT_CONTEXT = "default";
 
-    EngineEndpoint endpoint(Path sandbox) throws IOException {
-        Optional<String> host = userHost(sandbox);
+    EngineEndpoint endpoint() throws IOException {
+        Optional<String> host = userHost();
         String context = host.isPresent()
                 ? DEFAULT_CONTEXT
                 : variable("DOCKER_CONTEXT")
@@ -54,8 +56,11 @@ record DockerConfig(Map<String, String> variables) {
     }
 
     /** Returns the user's own {@code DOCKER_HOST}, also after {@code skep-sandbox env --docker} has replaced it. */
-    Optional<String> userHost(Path sandbox) {
-        return variable(isSandboxSocket(sandbox) ? REPLACED_HOST : "DOCKER_HOST");
+    Optional<String> userHost() {
+        return variable("DOCKER_HOST")
+                .flatMap(host -> NODE_SOCKET.matcher(host).matches() && variables.containsKey(REPLACED_HOST)
+                        ? variable(REPLACED_HOST)
+                        : Optional.of(host));
     }
 
     boolean isSandboxSocket(Path sandbox) {

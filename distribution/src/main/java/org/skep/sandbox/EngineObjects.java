@@ -11,11 +11,18 @@ import com.github.dockerjava.api.model.MountType;
 import com.github.dockerjava.api.model.Network;
 import com.github.dockerjava.api.model.VolumeOptions;
 import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The containers, volumes and network of a sandbox in the user's engine. A label with the ID marks these objects. */
+/**
+ * The containers, volumes and network of a sandbox in the user's engine.
+ *
+ * @param id marks these objects. The ID is random, because several machines with the same users and paths can share an
+ *     engine.
+ */
 record EngineObjects(Engine engine, Context context, String id) {
 
     /** The volume with a copy of Skep's installation. */
@@ -23,14 +30,37 @@ record EngineObjects(Engine engine, Context context, String id) {
 
     static final String EXCHANGE = "/sandbox/exchange";
 
-    private static final String LABEL = "org.skep.sandbox";
+    private static final String DIRECTORY_LABEL = "org.skep.sandbox";
+    private static final String ID_LABEL = "org.skep.sandbox.id";
+
+    static EngineObjects withNewId(Engine engine, Context context) {
+        return new EngineObjects(engine, context, HexFormat.of().toHexDigits(new SecureRandom().nextLong()));
+    }
+
+    /** Returns the IDs of the sandboxes with this user ID and directory, on any machine. Each has a network. */
+    static List<String> findIds(Engine engine, Context context) throws IOException, InterruptedException {
+        return engine.call(
+                "list the networks",
+                docker -> docker
+                        .listNetworksCmd()
+                        .withFilter("label", List.of(DIRECTORY_LABEL + "=" + owner(context), ID_LABEL))
+                        .exec()
+                        .stream()
+                        .map(network -> network.getLabels().get(ID_LABEL))
+                        .sorted()
+                        .toList());
+    }
+
+    private static String owner(Context context) {
+        return context.directory().uid() + ":" + context.directory().path();
+    }
 
     Map<String, String> labels() {
-        return Map.of(LABEL, id);
+        return Map.of(DIRECTORY_LABEL, owner(context), ID_LABEL, id);
     }
 
     String labelFilter() {
-        return LABEL + "=" + labels().get(LABEL);
+        return ID_LABEL + "=" + id;
     }
 
     String network() {

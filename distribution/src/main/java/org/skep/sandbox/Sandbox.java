@@ -114,7 +114,7 @@ final class Sandbox {
                 }
             }
             line += " " + DockerConfig.REPLACED_HOST + "="
-                    + quote(config.userHost(directory.path()).orElse("")) + " DOCKER_HOST=unix://" + socket;
+                    + quote(config.userHost().orElse("")) + " DOCKER_HOST=unix://" + socket;
         }
         System.out.println(line);
     }

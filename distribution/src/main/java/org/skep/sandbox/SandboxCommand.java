@@ -28,6 +28,7 @@ public final class SandboxCommand {
               kill NODE...          Kill nodes and their tasks, as a power failure does
               restart NODE...       Kill nodes if they run, and start them again
               rm                    Kill all nodes, and delete the sandbox
+              rm --id ID            Delete container nodes whose directory is lost
 
             Options of start:
               --nodes N             Number of nodes (default: 3)
@@ -86,8 +87,14 @@ public final class SandboxCommand {
                 new SandboxLifecycle(Context.ofThisProcess(timeout)).start(options);
             }
             case "rm" -> {
-                Arguments.requireNone(rest);
-                new SandboxLifecycle(Context.ofThisProcess(timeout)).remove();
+                Arguments arguments = Arguments.parse(rest, Set.of(), Set.of("id"));
+                Arguments.requireNone(arguments.operands());
+                SandboxLifecycle lifecycle = new SandboxLifecycle(Context.ofThisProcess(timeout));
+                if (arguments.has("id")) {
+                    lifecycle.removeById(arguments.last("id").orElseThrow());
+                } else {
+                    lifecycle.remove();
+                }
             }
             case "ls" -> {
                 Arguments.requireNone(rest);

@@ -12,13 +12,11 @@ final class SandboxLifecycle {
     private final Context context;
     private final SandboxDirectory directory;
     private final PublisherProcess publisher;
-    private final SandboxIdFile idFile;
 
     SandboxLifecycle(Context context) {
         this.context = context;
         this.directory = context.directory();
         this.publisher = new PublisherProcess(context);
-        this.idFile = SandboxIdFile.of(directory);
     }
 
     void start(StartOptions options) throws IOException, InterruptedException {
@@ -28,24 +26,22 @@ final class SandboxLifecycle {
         }
         Optional<Engine> engine =
                 options.containers() || options.dockerRuntime() ? Optional.of(connect(options)) : Optional.empty();
-        Optional<Engine> nodeEngine = engine.filter(_ -> options.containers());
+        Optional<EngineObjects> objects =
+                engine.filter(_ -> options.containers()).map(found -> EngineObjects.withNewId(found, context));
         directory.createPrivate(directory.path());
         if (directory.hasOtherFiles()) {
             throw new SandboxException("cannot start a sandbox in " + directory.path()
                     + ": the directory is not empty; set SKEP_SANDBOX_DIR to a new directory");
         }
         try (FileChannel _ = directory.lock()) {
-            if (directory.hasSandbox()
-                    || hasProcesses()
-                    || (nodeEngine.isPresent() && findObjects(nodeEngine.get()).isPresent())) {
+            if (directory.hasSandbox() || hasProcesses()) {
                 throw new SandboxException("a sandbox already exists in " + directory.path()
                         + ": remove it with 'skep-sandbox rm', or set SKEP_SANDBOX_DIR");
             }
-            Optional<EngineObjects> objects = Optional.empty();
+            if (objects.isPresent()) {
+                reportOtherSandboxes(objects.get().engine());
+            }
             try {
-                if (nodeEngine.isPresent()) {
-                    objects = Optional.of(new EngineObjects(nodeEngine.get(), context, idFile.readOrCreate()));
-                }
                 create(options, engine.map(Engine::endpoint), objects, shares);
             } catch (IOException | InterruptedException | RuntimeException e) {
                 Thread.interrupted();
@@ -104,7 +100,7 @@ final class SandboxLifecycle {
     }
 
     private Engine userEngine() throws IOException {
-        return new Engine(new DockerConfig(System.getenv()).endpoint(directory.path()), context.timeout());
+        return new Engine(new DockerConfig(System.getenv()).endpoint(), context.timeout());
     }
 
     void remove() throws IOException, InterruptedException {
@@ -115,21 +111,42 @@ final class SandboxLifecycle {
         }
         try (FileChannel _ = existed ? directory.lock() : null) {
             Optional<Settings> settings = directory.findSettings();
-            Optional<EngineObjects> objects = settings.isEmpty()
-                    ? findOrphans()
-                    : settings.filter(Settings::hasContainers)
-                            .flatMap(Settings::engine)
-                            .map(endpoint -> new EngineObjects(
-                                    new Engine(endpoint, context.timeout()),
-                                    context,
-                                    settings.get().id()));
+            Optional<EngineObjects> objects = settings.filter(Settings::hasContainers)
+                    .map(found -> new EngineObjects(
+                            new Engine(found.engine().orElseThrow(), context.timeout()), context, found.id()));
             if (objects.isPresent()) {
                 requireEngine(objects.get().engine());
             }
-            existed = existed || objects.isPresent() || hasProcesses();
+            existed = existed || hasProcesses();
             delete(objects);
+            System.out.println(
+                    (existed ? "Removed the sandbox in " : "There is no sandbox in ") + directory.path() + ".");
+            if (settings.isEmpty()) {
+                try {
+                    reportOtherSandboxes(userEngine());
+                } catch (IOException _) {
+                    // A user of process nodes needs no engine.
+                }
+            }
         }
-        System.out.println((existed ? "Removed the sandbox in " : "There is no sandbox in ") + directory.path() + ".");
+    }
+
+    /** Removes container nodes whose directory no longer exists. */
+    void removeById(String id) throws IOException, InterruptedException {
+        if (directory
+                .findSettings()
+                .filter(settings -> settings.id().equals(id))
+                .isPresent()) {
+            remove();
+            return;
+        }
+        EngineObjects objects = new EngineObjects(userEngine(), context, id);
+        if (!objects.exist()) {
+            throw new SandboxException("cannot remove the sandbox " + id + ": the engine at "
+                    + objects.engine().endpoint().host() + " has no sandbox with this ID; check DOCKER_HOST");
+        }
+        objects.remove();
+        System.out.println("Removed the sandbox " + id + ".");
     }
 
     private void requireEngine(Engine engine) throws IOException, InterruptedException {
@@ -143,19 +160,13 @@ final class SandboxLifecycle {
         }
     }
 
-    /** A reboot can delete the directory, while the engine keeps the containers. */
-    private Optional<EngineObjects> findOrphans() throws InterruptedException {
-        try {
-            return findObjects(userEngine());
-        } catch (IOException _) {
-            // A user of process nodes needs no engine.
-            return Optional.empty();
+    /** Only the user knows whether a reboot has deleted the directory, or whether another machine has the directory. */
+    private void reportOtherSandboxes(Engine engine) throws IOException, InterruptedException {
+        for (String id : EngineObjects.findIds(engine, context)) {
+            System.err.println("warning: the engine at " + engine.endpoint().host()
+                    + " has nodes from a deleted directory or from another machine. To delete those nodes and their"
+                    + " volumes, run 'skep-sandbox rm --id " + id + "'.");
         }
-    }
-
-    private Optional<EngineObjects> findObjects(Engine engine) throws IOException, InterruptedException {
-        Optional<EngineObjects> objects = idFile.read().map(id -> new EngineObjects(engine, context, id));
-        return objects.isPresent() && objects.get().exist() ? objects : Optional.empty();
     }
 
     private boolean hasProcesses() {
@@ -170,7 +181,6 @@ final class SandboxLifecycle {
         publisher.kill();
         if (objects.isPresent()) {
             objects.get().remove();
-            idFile.delete();
         } else if (Programs.isLinux()) {
             Settings unknown = new Settings(0, Optional.empty(), "", "", 0, "");
             new ProcessNodes(context, directory.findSettings().orElse(unknown)).remove();

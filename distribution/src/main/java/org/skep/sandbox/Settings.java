@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
  * The file {@code sandbox}, to which a start adds each value as soon as the value is known.
  *
  * @param engine the user's engine, unless tasks are processes
- * @param id the value of the {@link SandboxIdFile}, or empty for process nodes
+ * @param id the ID of the {@link EngineObjects}, or empty for process nodes
  * @param image the ID of the image of container nodes, or empty for process nodes
  * @param block the number of the sandbox's {@link AddressBlock}, or 0
  * @param network the first address of the network of container nodes, or empty

@@ -19,8 +19,6 @@ class DockerConfigTest {
     /** The SHA-256 of the name "desktop". */
     private static final String CONTEXT_ID = "68693d02ab4fbb2331b8cc39915322e48e61f06d4d1b31e7d19913202857bc8a";
 
-    private static final Path SANDBOX = Path.of("/tmp/sandbox");
-
     @TempDir
     private Path directory;
 
@@ -45,8 +43,8 @@ class DockerConfigTest {
         "unix:///tmp/sandbox/node1/docker.sock, '', unix:///desktop.sock"
     })
     void selectsTheEngineAsTheDockerClientDoes(String host, String context, String expected) throws IOException {
-        assertThat(config(Map.of("DOCKER_HOST", host, "DOCKER_CONTEXT", context))
-                        .endpoint(SANDBOX))
+        assertThat(config(Map.of("DOCKER_HOST", host, "DOCKER_CONTEXT", context, "SKEP_SANDBOX_DOCKER_HOST", ""))
+                        .endpoint())
                 .isEqualTo(new EngineEndpoint(expected, ""));
     }
 
@@ -55,13 +53,13 @@ class DockerConfigTest {
         Map<String, String> variables =
                 Map.of("DOCKER_HOST", "unix:///tmp/sandbox/node1/docker.sock", "SKEP_SANDBOX_DOCKER_HOST", "tcp://far");
 
-        assertThat(config(variables).endpoint(SANDBOX).host()).isEqualTo("tcp://far:2375");
+        assertThat(config(variables).endpoint().host()).isEqualTo("tcp://far:2375");
     }
 
     @Test
     void usesTheCertificatesOfTheVariables() throws IOException {
         assertThat(config(Map.of("DOCKER_HOST", "tcp://far", "DOCKER_TLS_VERIFY", "1", "DOCKER_CERT_PATH", "/keys"))
-                        .endpoint(SANDBOX))
+                        .endpoint())
                 .isEqualTo(new EngineEndpoint("tcp://far:2376", "/keys"));
     }
 
@@ -75,7 +73,7 @@ class DockerConfigTest {
     void acceptsAnEmptyFile() throws IOException {
         Files.writeString(directory.resolve("config.json"), "");
 
-        assertThat(config(Map.of()).endpoint(SANDBOX).host()).isEqualTo("unix:///var/run/docker.sock");
+        assertThat(config(Map.of()).endpoint().host()).isEqualTo("unix:///var/run/docker.sock");
     }
 
     @ParameterizedTest
@@ -84,8 +82,7 @@ class DockerConfigTest {
         "DOCKER_HOST, ssh://far, unix:// or tcp://"
     })
     void namesAnEngineThatCannotBeUsed(String variable, String value, String error) {
-        assertThatThrownBy(() -> config(Map.of(variable, value)).endpoint(SANDBOX))
-                .hasMessageContaining(error);
+        assertThatThrownBy(() -> config(Map.of(variable, value)).endpoint()).hasMessageContaining(error);
     }
 
     @Test

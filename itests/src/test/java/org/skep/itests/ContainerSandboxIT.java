@@ -301,30 +301,38 @@ class ContainerSandboxIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"true", "rm -r $TMPDIR/skep-sandbox-*"})
-    void removalCleansUpAfterKilledStart(String afterKill) {
+    @ValueSource(
+            strings = {
+                "skep-sandbox rm",
+                "rm -r $TMPDIR/skep-sandbox-*; $(skep-sandbox rm 2>&1 | grep -o 'skep-sandbox rm --id [0-9a-f]*')"
+            })
+    void removalCleansUpAfterKilledStart(String removal) {
         run("""
                 skep-sandbox start --containers --nodes 9 &
                 until [ -e $TMPDIR/skep-sandbox-*/node2.conf ]; do kill -0 $!; sleep 0.01; done
                 kill -9 $!
-                """ + afterKill);
-
+                """);
         assertThat(run(ENGINE_OBJECTS)).isNotEqualTo(objectsBefore);
+
+        assertThat(run(removal)).contains("Removed the sandbox");
+
+        assertThat(run(ENGINE_OBJECTS)).isEqualTo(objectsBefore);
     }
 
-    /** The other machine has the same user ID and path, but neither this sandbox's directory nor this home directory. */
+    /** The other machine has the same user ID and path, and can have the same home directory. */
     @Test
     void removalOnAnotherMachineLeavesTheSandbox() {
         run("skep-sandbox start --containers --nodes 1 --image skep-test-node");
         String objects = run(ENGINE_OBJECTS);
 
-        run("""
+        String output = run("""
                 directory=$(echo $TMPDIR/skep-sandbox-*)
                 mv $directory $TMPDIR/moved
-                HOME=$TMPDIR/moved skep-sandbox rm
+                skep-sandbox rm
                 mv $TMPDIR/moved $directory
                 """);
 
+        assertThat(output).contains("from another machine", "rm --id");
         assertThat(run(ENGINE_OBJECTS)).isEqualTo(objects);
     }
 
