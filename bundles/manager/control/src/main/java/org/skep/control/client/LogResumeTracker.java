@@ -2,22 +2,19 @@ package org.skep.control.client;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.skep.control.Logs;
 import org.skep.protocol.LogMessage;
 import org.skep.protocol.Times;
 
 /**
- * Tracks the position of a log reader, so that it can resume on a new leader. Drops the lines that the new leader sends
+ * Tracks the position of a log reader, so that it can resume on a new leader. Detects the lines that the new leader sends
  * again. Not thread-safe.
  */
-final class LogResumeTracker implements Consumer<List<LogMessage>> {
+final class LogResumeTracker {
 
     /**
      * How far before the interruption a resumed stream starts. Lines from slow nodes may still have been in transit
@@ -35,7 +32,6 @@ final class LogResumeTracker implements Consumer<List<LogMessage>> {
     private record LastLine(Instant time, int lines, Duration arrived) {}
 
     private final Logs.Query query;
-    private final Consumer<List<LogMessage>> sink;
     private final Supplier<Duration> clock;
     private final Map<String, LastLine> lastLines = new HashMap<>();
     /** A copy of {@link #lastLines} from the start of the current attempt. */
@@ -46,13 +42,12 @@ final class LogResumeTracker implements Consumer<List<LogMessage>> {
 
     private Duration latestArrival = Duration.ZERO;
 
-    LogResumeTracker(Logs.Query query, Consumer<List<LogMessage>> sink) {
-        this(query, sink, () -> Duration.ofNanos(System.nanoTime()));
+    LogResumeTracker(Logs.Query query) {
+        this(query, () -> Duration.ofNanos(System.nanoTime()));
     }
 
-    LogResumeTracker(Logs.Query query, Consumer<List<LogMessage>> sink, Supplier<Duration> clock) {
+    LogResumeTracker(Logs.Query query, Supplier<Duration> clock) {
         this.query = query;
-        this.sink = sink;
         this.clock = clock;
     }
 
@@ -85,22 +80,16 @@ final class LogResumeTracker implements Consumer<List<LogMessage>> {
         return last.time().plus(latestArrival.minus(last.arrived()));
     }
 
-    @Override
-    public void accept(List<LogMessage> lines) {
-        List<LogMessage> unseen = new ArrayList<>(lines.size());
-        Duration arrival = clock.get();
-        for (LogMessage line : lines) {
-            String task = line.getContext().getTaskId();
-            Instant time = Times.instant(line.getTimestamp());
-            if (!isDuplicate(task, time)) {
-                latestArrival = arrival;
-                lastLines.merge(task, new LastLine(time, 1, arrival), LogResumeTracker::next);
-                unseen.add(line);
-            }
+    /** Records a line. Returns false if the line was received before. */
+    boolean add(LogMessage line) {
+        String task = line.getContext().getTaskId();
+        Instant time = Times.instant(line.getTimestamp());
+        if (isDuplicate(task, time)) {
+            return false;
         }
-        if (!unseen.isEmpty()) {
-            sink.accept(unseen);
-        }
+        latestArrival = clock.get();
+        lastLines.merge(task, new LastLine(time, 1, latestArrival), LogResumeTracker::next);
+        return true;
     }
 
     /** Returns the new last line. Increments the line count if the timestamp is unchanged. */

@@ -21,14 +21,16 @@ record LogsClient(LeaderStub api) implements Logs {
     @Override
     public void read(String reference, Query query, Consumer<List<LogMessage>> sink, Consumer<String> warnings)
             throws InterruptedException {
-        LogResumeTracker position = new LogResumeTracker(query, sink);
+        LogResumeTracker position = new LogResumeTracker(query);
+        Consumer<List<LogMessage>> newLines =
+                lines -> sink.accept(lines.stream().filter(position::add).toList());
         List<String> reportedWarnings = new ArrayList<>();
         boolean leaderLost = true;
         while (leaderLost) {
             ReadLogsRequest request = request(reference, position.next());
             // Do not repeat warnings that the previous leader already sent.
             List<String> reportedEarlier = new ArrayList<>(reportedWarnings);
-            leaderLost = !readAll(request, position, warning -> {
+            leaderLost = !readAll(request, newLines, warning -> {
                 if (!reportedEarlier.remove(warning)) {
                     reportedWarnings.add(warning);
                     warnings.accept(warning);

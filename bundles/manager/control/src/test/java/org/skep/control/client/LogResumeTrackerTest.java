@@ -19,17 +19,19 @@ class LogResumeTrackerTest {
 
     private final List<String> read = new ArrayList<>();
     private Duration now = Duration.ofSeconds(1000);
-    private final LogResumeTracker position = new LogResumeTracker(
-            FOLLOW, lines -> lines.forEach(line -> read.add(line.getData().toStringUtf8())), () -> now);
+    private final LogResumeTracker position = new LogResumeTracker(FOLLOW, () -> now);
 
     private void receive(String... lines) {
         for (String line : lines) {
             String[] parts = line.split(" ");
-            position.accept(List.of(LogMessage.newBuilder()
+            LogMessage message = LogMessage.newBuilder()
                     .setContext(LogContext.newBuilder().setTaskId(parts[0]))
                     .setTimestamp(Times.timestamp(Instant.ofEpochSecond(Long.parseLong(parts[1]))))
                     .setData(ByteString.copyFromUtf8(line))
-                    .build()));
+                    .build();
+            if (position.add(message)) {
+                read.add(line);
+            }
         }
     }
 
@@ -68,10 +70,10 @@ class LogResumeTrackerTest {
     }
 
     private static Logs.Query afterALine(Logs.Query query) {
-        LogResumeTracker position = new LogResumeTracker(query, line -> {});
-        position.accept(List.of(LogMessage.newBuilder()
+        LogResumeTracker position = new LogResumeTracker(query);
+        position.add(LogMessage.newBuilder()
                 .setTimestamp(Times.timestamp(Instant.ofEpochSecond(100)))
-                .build()));
+                .build());
         return position.next();
     }
 
