@@ -32,7 +32,7 @@ final class LogMerger {
     private static final long MAX_BUFFERED_BYTES = 16 << 20;
     /** A reader may always buffer this much, so that stalled readers cannot block it. */
     private static final long MIN_BUFFERED_BYTES = 128 << 10;
-    /** A batch leaves the limits of the buffers, so the batch must be small. */
+    /** The lines of a batch no longer count toward the buffer limits, so a batch must be small. */
     private static final long MAX_BATCH_BYTES = 128 << 10;
     /** The estimated memory of a line with its timestamp and IDs, excluding its text. */
     private static final long LINE_OVERHEAD_BYTES = 500;

@@ -5,7 +5,7 @@ import java.util.List;
 import org.skep.protocol.LogMessage;
 import org.skep.protocol.control.ReadLogsMessage;
 
-/** Sends log lines to a client, and blocks while gRPC's flow control requires. */
+/** Sends log lines to a client, and blocks until the client can receive more. */
 final class LogSender {
 
     private final ServerCallStreamObserver<ReadLogsMessage> reader;

@@ -12,7 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends the log lines of one subscription to the manager. A message costs more than a line, so lines are collected until
- * the executor runs, or until the buffer is half full. The buffer is bounded, so a slow reader blocks the producer. Thread-safe.
+ * the executor runs, or until the buffer is half full. The buffer is bounded, so a slow reader blocks the producer.
+ * Thread-safe.
  */
 final class LogPublisher {
 
