@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,10 +40,12 @@ final class LogMerger {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    private final Queue<BufferedLine> lines =
+    /** The buffered lines of each task that has any. */
+    private final Map<String, Deque<BufferedLine>> linesByTask = new HashMap<>();
+
+    /** The first buffered line of each task. */
+    private final Queue<BufferedLine> firstLines =
             new PriorityQueue<>(Comparator.comparing(BufferedLine::time).thenComparingLong(BufferedLine::number));
-    /** The last buffered line of each task. */
-    private final Map<String, BufferedLine> lastLineByTask = new HashMap<>();
 
     private final AtomicLong freeBytes;
     private final boolean following;
@@ -101,19 +104,19 @@ final class LogMerger {
             if (closed) {
                 return;
             }
-            String task = line.getContext().getTaskId();
-            BufferedLine previous = lastLineByTask.get(task);
-            Instant timestamp = Times.instant(line.getTimestamp());
-            Instant time = previous != null && previous.time().isAfter(timestamp) ? previous.time() : timestamp;
             latestArrival = System.nanoTime();
-            BufferedLine next = new BufferedLine(line, time, number++, latestArrival);
-            lines.add(next);
-            lastLineByTask.put(task, next);
+            BufferedLine next = new BufferedLine(line, Times.instant(line.getTimestamp()), number++, latestArrival);
+            Deque<BufferedLine> taskLines =
+                    linesByTask.computeIfAbsent(line.getContext().getTaskId(), _ -> new ArrayDeque<>());
+            if (taskLines.isEmpty()) {
+                firstLines.add(next);
+            }
+            taskLines.add(next);
             bufferedBytes += next.size();
             long limit = freeBytes.addAndGet(-next.size()) > 0 ? MAX_BUFFERED_BYTES : MIN_BUFFERED_BYTES;
             full = bufferedBytes >= limit;
             resumeAtBytes = bufferedBytes / 2;
-            if (full || lines.peek() == next) {
+            if (full || firstLines.peek() == next) {
                 changed.signalAll();
             }
         } finally {
@@ -190,7 +193,7 @@ final class LogMerger {
         lock.lock();
         try {
             long limit = bufferedBytes - MAX_BATCH_BYTES;
-            while (bufferedBytes > limit && !lines.isEmpty() && nanosLeft() <= 0) {
+            while (bufferedBytes > limit && !firstLines.isEmpty() && nanosLeft() <= 0) {
                 batch.add(next());
             }
         } finally {
@@ -208,7 +211,7 @@ final class LogMerger {
     }
 
     private LogMessage next() {
-        BufferedLine next = lines.poll();
+        BufferedLine next = firstLines.poll();
         if (next == null) {
             if (failure != null) {
                 throw failure;
@@ -216,8 +219,12 @@ final class LogMerger {
             return null;
         }
         String task = next.line().getContext().getTaskId();
-        if (lastLineByTask.get(task) == next) {
-            lastLineByTask.remove(task);
+        Deque<BufferedLine> taskLines = linesByTask.get(task);
+        taskLines.remove();
+        if (taskLines.isEmpty()) {
+            linesByTask.remove(task);
+        } else {
+            firstLines.add(taskLines.element());
         }
         bufferedBytes -= next.size();
         freeBytes.addAndGet(next.size());
@@ -230,7 +237,7 @@ final class LogMerger {
 
     /** Returns how long the reader must wait before it checks again. */
     private long nanosLeft() {
-        BufferedLine first = lines.peek();
+        BufferedLine first = firstLines.peek();
         long now = System.nanoTime();
         long untilEnd = Math.max(deadline - now, latestArrival + window - now);
         if (untilEnd <= 0 && endWarnings == null) {
@@ -258,8 +265,8 @@ final class LogMerger {
         lock.lock();
         try {
             closed = true;
-            lines.clear();
-            lastLineByTask.clear();
+            firstLines.clear();
+            linesByTask.clear();
             freeBytes.addAndGet(bufferedBytes);
             bufferedBytes = 0;
             changed.signalAll();

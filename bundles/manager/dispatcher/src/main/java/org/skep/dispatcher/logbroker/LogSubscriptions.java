@@ -1,6 +1,7 @@
 package org.skep.dispatcher.logbroker;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import org.skep.dispatcher.session.NodeSession;
 import org.skep.dispatcher.text.DispatcherErrors;
 import org.skep.dispatcher.text.TextSanitizer;
 import org.skep.dispatcher.text.TimeRange;
+import org.skep.protocol.LogContext;
 import org.skep.protocol.LogMessage;
 import org.skep.protocol.LogSelector;
 import org.skep.protocol.LogSubscriptionOptions;
@@ -92,21 +94,29 @@ public final class LogSubscriptions {
             return CompletableFuture.failedStage(SkepException.state(
                     ErrorCodes.NOT_FOUND, "log subscription " + message.getSubscriptionId() + " has ended", ""));
         }
-        View view = store.view();
+        // Each task is checked once, and its lines share one context while they wait for the reader.
+        Map<LogContext, LogContext> sanitizedContexts = new HashMap<>();
+        List<LogMessage> lines = new ArrayList<>(message.getMessagesCount());
         for (LogMessage line : message.getMessagesList()) {
-            if (isFromOtherNode(view, nodeId, line)) {
-                return CompletableFuture.failedStage(SkepException.user(
-                        DispatcherErrors.NOT_YOUR_TASK, "node " + nodeId + " sent a log line of another node", ""));
-            }
             if (!TimeRange.PROTOBUF_RANGE.contains(line.getTimestamp())) {
                 return CompletableFuture.failedStage(SkepException.user(
                         DispatcherErrors.INVALID_LINE,
                         "node " + nodeId + " sent a log line with an invalid timestamp",
                         ""));
             }
+            LogMessage.Builder sanitized = line.toBuilder()
+                    .setContext(sanitizedContexts.computeIfAbsent(line.getContext(), TextSanitizer::sanitize));
+            for (int i = 0; i < line.getAttrsCount(); i++) {
+                sanitized.setAttrs(i, TextSanitizer.sanitize(line.getAttrs(i)));
+            }
+            lines.add(sanitized.build());
         }
-        CompletionStage<Void> delivered = subscription.deliver(
-                message.getMessagesList().stream().map(TextSanitizer::sanitize).toList());
+        View view = store.view();
+        if (sanitizedContexts.keySet().stream().anyMatch(context -> isFromOtherNode(view, nodeId, context))) {
+            return CompletableFuture.failedStage(SkepException.user(
+                    DispatcherErrors.NOT_YOUR_TASK, "node " + nodeId + " sent a log line of another node", ""));
+        }
+        CompletionStage<Void> delivered = subscription.deliver(lines);
         loop.execute(() -> {
             subscription.onMessages(nodeId, message.getMessagesList());
             if (message.getClose()) {
@@ -121,10 +131,10 @@ public final class LogSubscriptions {
      * Returns whether the log line belongs to a different node. A task's last lines may arrive after the task was
      * deleted; the task's node is then not checked.
      */
-    private static boolean isFromOtherNode(View view, String nodeId, LogMessage line) {
-        return !line.getContext().getNodeId().equals(nodeId)
+    private static boolean isFromOtherNode(View view, String nodeId, LogContext context) {
+        return !context.getNodeId().equals(nodeId)
                 || view.tasks()
-                        .get(line.getContext().getTaskId())
+                        .get(context.getTaskId())
                         .filter(task -> !task.getNodeId().equals(nodeId))
                         .isPresent();
     }
