@@ -113,6 +113,7 @@ final class NodeDaemon implements Daemon {
             framework.start(disabledBundles());
             reportReady(framework);
             cdsUpdater.start();
+            HeapGrowthMonitor.start();
             if (!framework.awaitStop(TRIAL_PERIOD.toMillis())) {
                 confirmVersion();
                 framework.awaitStop(0);
