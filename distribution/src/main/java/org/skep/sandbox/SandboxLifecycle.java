@@ -115,6 +115,7 @@ final class SandboxLifecycle {
                     .map(found -> new EngineObjects(
                             new Engine(found.engine().orElseThrow(), context.timeout()), context, found.id()));
             if (objects.isPresent()) {
+                requireId(objects.get());
                 requireEngine(objects.get().engine());
             }
             existed = existed || hasProcesses();
@@ -124,8 +125,9 @@ final class SandboxLifecycle {
             if (settings.isEmpty()) {
                 try {
                     reportOtherSandboxes(userEngine());
-                } catch (IOException _) {
-                    // A user of process nodes needs no engine.
+                } catch (IOException e) {
+                    // Not an error, because a user of process nodes needs no engine.
+                    System.err.println("Container nodes were not searched for: " + SandboxException.describe(e));
                 }
             }
         }
@@ -147,6 +149,13 @@ final class SandboxLifecycle {
         }
         objects.remove();
         System.out.println("Removed the sandbox " + id + ".");
+    }
+
+    private void requireId(EngineObjects objects) throws SandboxException {
+        if (objects.id().isEmpty()) {
+            throw new SandboxException("cannot remove the sandbox in " + directory.path()
+                    + ": its settings have no ID; use the skep-sandbox of the version that created the sandbox");
+        }
     }
 
     private void requireEngine(Engine engine) throws IOException, InterruptedException {

@@ -165,6 +165,25 @@ class SandboxIT {
     }
 
     @Test
+    void removalRefusesContainerNodesWithoutAnId() throws IOException {
+        Path settings = Files.writeString(
+                Files.createDirectory(sandbox.directory()).resolve("sandbox"),
+                "nodes=1\nengine=unix://" + sandbox.root() + "/missing.sock\nimage=sha256:1\n");
+
+        assertThat(sandbox.run("skep-sandbox rm").expect(1).err()).contains("its settings have no ID");
+
+        Files.delete(settings);
+    }
+
+    @Test
+    void removalWithoutADirectoryReportsAnUnreachableEngine() {
+        assertThat(sandbox.run("DOCKER_HOST=unix://" + sandbox.root() + "/missing.sock skep-sandbox rm")
+                        .expect(0)
+                        .err())
+                .contains("Container nodes were not searched for", "missing.sock");
+    }
+
+    @Test
     void failedStartNamesTheCauseAndLeavesNothing() {
         assertThat(sandbox.run("SKEPD_OPTS=-XX:+Missing skep-sandbox start")
                         .expect(1)
