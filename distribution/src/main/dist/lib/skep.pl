@@ -5,6 +5,7 @@ use strict;
 use warnings;
 
 my ($EINTR, $EAGAIN, $EPIPE) = (4, 11, 32);
+my ($DEFAULT_PIPE_SIZE, $CHUNK_SIZE) = (1 << 16, 1 << 18);
 my ($home, @arguments) = @ARGV;
 delete $ENV{PERL_BADLANG};
 my $cwd = readlink('/proc/self/cwd') // '/';
@@ -156,14 +157,16 @@ while (1) {
     # The timeout handles a signal that arrived just before select.
     next if select($ready, undef, undef, 1) <= 0;
     if (vec $ready, 0, 1) {
-        my $count = sysread STDIN, my $input, 32768;
+        my $count = sysread(STDIN, my $input, $CHUNK_SIZE);
         next if !defined $count && ($! == $EINTR || $! == $EAGAIN);
+        # Each chunk costs a round trip, so enlarge a full pipe. 1031 is F_SETPIPE_SZ.
+        fcntl STDIN, 1031, $CHUNK_SIZE if ($count // 0) == $DEFAULT_PIPE_SIZE;
         $input_requested = 0;
         $typed .= $input if $prompt && $count;
         send_frame(i => $count ? $input : '');
     }
     next unless vec $ready, fileno $socket, 1;
-    my $count = sysread $socket, $received, 65536, length $received;
+    my $count = sysread $socket, $received, $CHUNK_SIZE, length $received;
     next if !defined $count && $! == $EINTR;
     if (!$count) {
         if ($prompt && $has_output) { $received = ''; reconnect(); next }

@@ -80,7 +80,7 @@ class TaskExecTest {
 
     @Test
     void sendsStandardInput() {
-        String much = "x".repeat(100_000);
+        String much = "x".repeat(1_000_000);
         session.input(new ByteArrayInputStream(much.getBytes(StandardCharsets.UTF_8)));
         assertThat(run("-i", "web.1", "cat")).isEqualTo(Outcome.exit(0));
         assertThat(session.stdout()).isEqualTo(much);

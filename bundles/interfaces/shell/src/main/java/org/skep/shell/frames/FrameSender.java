@@ -1,14 +1,10 @@
 package org.skep.shell.frames;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -19,21 +15,18 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class FrameSender implements Runnable {
 
-    private static final int MAX_QUEUED_BYTES = 64 * 1024;
+    private static final int MAX_QUEUED_BYTES = 256 * 1024;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final WritableByteChannel channel;
-    private final Deque<PendingFrame> queue = new ArrayDeque<>();
-    private int queuedBytes;
+    private FrameBuffer queue = new FrameBuffer();
     private boolean writing;
     private boolean closed;
 
     FrameSender(WritableByteChannel channel) {
         this.channel = channel;
     }
-
-    private record PendingFrame(char kind, ByteArrayOutputStream content) {}
 
     /** Queues a control frame without blocking. The frame is dropped if the client has disconnected. */
     void send(char kind, String text) {
@@ -43,7 +36,8 @@ public final class FrameSender implements Runnable {
     void send(char kind, byte[] content) {
         lock.lock();
         try {
-            enqueue(new PendingFrame(kind, new ByteArrayOutputStream()), content, 0, content.length);
+            queue.addFrame(kind, content, 0, content.length);
+            changed.signalAll();
         } finally {
             lock.unlock();
         }
@@ -53,36 +47,24 @@ public final class FrameSender implements Runnable {
     private void queueOutput(char kind, byte[] content, int offset, int length) throws IOException {
         lock.lock();
         try {
-            while (queuedBytes > MAX_QUEUED_BYTES && !closed) {
+            while (queue.size() > MAX_QUEUED_BYTES && !closed) {
                 await();
             }
             if (closed) {
                 throw new IOException("the client disconnected");
             }
-            PendingFrame last = queue.peekLast();
-            if (last != null && last.kind() == kind) {
-                queue.removeLast();
-            } else {
-                last = new PendingFrame(kind, new ByteArrayOutputStream());
-            }
-            enqueue(last, content, offset, length);
+            queue.addOutput(kind, content, offset, length);
+            changed.signalAll();
         } finally {
             lock.unlock();
         }
-    }
-
-    private void enqueue(PendingFrame pending, byte[] content, int offset, int length) {
-        pending.content().write(content, offset, length);
-        queue.add(pending);
-        queuedBytes += length;
-        changed.signalAll();
     }
 
     /** Waits until all frames are written or the client disconnects. */
     void flush() {
         lock.lock();
         try {
-            while ((writing || !queue.isEmpty()) && !closed) {
+            while ((writing || queue.size() > 0) && !closed) {
                 changed.awaitUninterruptibly();
             }
         } finally {
@@ -104,15 +86,8 @@ public final class FrameSender implements Runnable {
     @Override
     public void run() {
         try {
-            for (PendingFrame pending = takeNext(); pending != null; pending = takeNext()) {
-                ByteBuffer frame = Frames.of(
-                        pending.kind(),
-                        pending.content().toByteArray(),
-                        0,
-                        pending.content().size());
-                while (frame.hasRemaining()) {
-                    channel.write(frame);
-                }
+            for (FrameBuffer frames = swap(new FrameBuffer()); frames != null; frames = swap(frames)) {
+                frames.drainTo(channel);
             }
         } catch (IOException e) {
             // The client has disconnected. After close(), further output fails, and the reader thread closes the
@@ -122,20 +97,23 @@ public final class FrameSender implements Runnable {
         }
     }
 
-    private PendingFrame takeNext() {
+    /** Waits for frames, and replaces the queue with an empty buffer. Returns null if the sender is closed. */
+    private FrameBuffer swap(FrameBuffer empty) {
         lock.lock();
         try {
             writing = false;
             changed.signalAll();
-            while (queue.isEmpty() && !closed) {
+            while (queue.size() == 0 && !closed) {
                 changed.awaitUninterruptibly();
             }
-            PendingFrame pending = closed ? null : queue.remove();
-            if (pending != null) {
-                queuedBytes -= pending.content().size();
-                writing = true;
+            if (closed) {
+                return null;
             }
-            return pending;
+            FrameBuffer frames = queue;
+            queue = empty;
+            writing = true;
+            changed.signalAll();
+            return frames;
         } finally {
             lock.unlock();
         }

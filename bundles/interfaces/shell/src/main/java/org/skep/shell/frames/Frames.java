@@ -54,7 +54,7 @@ public final class Frames {
     /** The largest content of any frame except a local client's request. */
     public static final int MAX_SIZE = ClientCall.CHUNK_SIZE + 64;
 
-    private static final int HEADER_SIZE = 5;
+    static final int HEADER_SIZE = 5;
 
     private Frames() {}
 

@@ -125,8 +125,8 @@ final class SshServerFactory {
                 BuiltinSignatures.nistp521_cert,
                 BuiltinSignatures.rsaSHA512_cert,
                 BuiltinSignatures.rsaSHA256_cert));
+        // OpenSSH would prefer ChaCha20-Poly1305, which takes MINA several times as long as AES.
         server.setCipherFactories(List.of(
-                BuiltinCiphers.cc20p1305_openssh,
                 BuiltinCiphers.aes128gcm,
                 BuiltinCiphers.aes256gcm,
                 BuiltinCiphers.aes128ctr,

@@ -34,7 +34,7 @@ final class TaskExecSession implements ExecSink, MessageSink<ToNode> {
     private static final Logger LOG = LoggerFactory.getLogger(TaskExecSession.class);
 
     /** The maximum output per message. Larger output from a driver is split. */
-    private static final int MAX_CHUNK_BYTES = 32 << 10;
+    private static final int MAX_CHUNK_BYTES = 256 << 10;
 
     private final ExecStart request;
     private final Executor blockingExecutor;

@@ -15,7 +15,7 @@ import org.skep.protocol.reach.WindowSize;
  */
 final class ExecInputPump implements AutoCloseable {
 
-    private static final int CHUNK_SIZE = 32 << 10;
+    private static final int CHUNK_SIZE = 256 << 10;
     private static final long JOIN_TIMEOUT_MILLIS = 1_000;
 
     private final TaskAccess.Input commandInput;

@@ -37,7 +37,7 @@ final class RemoteTaskExec {
 
     private static final Logger LOG = LoggerFactory.getLogger(RemoteTaskExec.class);
 
-    private static final int BUFFER_SIZE = 32 * 1024;
+    private static final int BUFFER_SIZE = 256 * 1024;
     private static final int FRAME_HEADER_SIZE = 8;
     private static final byte STDOUT = 1;
     private static final byte STDERR = 2;
