@@ -38,6 +38,7 @@ public final class NodeRequestHandler {
     private final NetworkProbe networkProbe;
     private final ImagePullHandler images;
     private final TaskAttachments attachments;
+    private final VolumeReporter volumeReporter;
     private final SwarmAccessCopy userAccessCopy;
     private final ArchivedLogDeleter logDeleter;
     private final List<NodeRequestProvider> providers;
@@ -61,6 +62,7 @@ public final class NodeRequestHandler {
         this.networkProbe = networkProbe;
         this.images = new ImagePullHandler(drivers);
         this.attachments = attachments;
+        this.volumeReporter = new VolumeReporter(attachments);
         this.userAccessCopy = userAccessCopy;
         this.logDeleter = logDeleter;
         this.providers = providers;
@@ -103,7 +105,7 @@ public final class NodeRequestHandler {
                             request,
                             session,
                             () -> FromNode.newBuilder()
-                                    .setVolumeReport(new VolumeReporter(attachments).report(request.getVolumeQuery()))
+                                    .setVolumeReport(volumeReporter.report(request.getVolumeQuery()))
                                     .build());
                 case PROCESSES -> {
                     ProcessLister lister =

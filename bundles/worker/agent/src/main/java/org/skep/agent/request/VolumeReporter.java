@@ -3,12 +3,14 @@ package org.skep.agent.request;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.skep.agent.task.TaskAttachments;
+import org.skep.agent.volume.DiskUsageCache;
 import org.skep.agent.volume.HelperProcess;
 import org.skep.agent.volume.ModificationTimes;
 import org.skep.agent.volume.NodeVolumes;
@@ -21,9 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Answers a manager's questions about the data of volumes. */
-public record VolumeReporter(TaskAttachments attachments) {
+public record VolumeReporter(TaskAttachments attachments, DiskUsageCache sizes) {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeReporter.class);
     private static final Pattern DU_TOTAL = Pattern.compile("^(\\d+)\\s");
+
+    public VolumeReporter(TaskAttachments attachments) {
+        this(attachments, new DiskUsageCache(VolumeReporter::diskUsage, InstantSource.system()));
+    }
 
     public VolumeReport report(VolumeQuery query) throws InterruptedException {
         VolumeReport.Builder report = VolumeReport.newBuilder();
@@ -82,7 +88,7 @@ public record VolumeReporter(TaskAttachments attachments) {
     private void measure(String name, VolumeData.Builder data) throws InterruptedException {
         try {
             Path directory = attachments.volumes().directory(name).toRealPath();
-            diskUsage(directory).ifPresent(data::setSizeBytes);
+            sizes.get(directory).ifPresent(data::setSizeBytes);
             data.setModifiedAt(Times.timestamp(ModificationTimes.newest(directory)));
         } catch (IOException | SkepException e) {
             LOG.debug("cannot measure volume {}: {}", name, e.getMessage());
