@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 import org.skep.itests.peer.OrchestratorDriver;
+import org.skep.itests.peer.ParallelSessions;
 
 /**
  * Measures node joins, role changes and node failures on four hosts: three managers, and one worker that is temporarily
@@ -112,6 +113,28 @@ public final class ClusterBench extends MultiHostBench {
                 rounds,
                 round -> timeReplicas(first, "thirty" + round));
         recordCpuRatio("warm", warm);
+        recordMedian("30 containers over four engines, without an orchestrator", rounds, _ -> timeEngines());
+    }
+
+    /** Sends all requests of each engine at once. */
+    private double timeEngines() {
+        String curl =
+                "curl -fsS --no-progress-meter --parallel --parallel-immediate --unix-socket /var/run/docker.sock";
+        String script = """
+                %1$s --json '{"Image": "busybox", "Cmd": ["sleep", "100000"]}' "http://x/containers/create?name=c[1-$0]"
+                %1$s -X POST "http://x/containers/c[1-$0]/start"
+                """.formatted(curl);
+        double seconds = timeUntil(
+                () -> ParallelSessions.run(
+                        4,
+                        index -> hosts.get(index + 1)
+                                .run("sh", "-ec", script, index < 2 ? "8" : "7")
+                                .expectSuccess()),
+                () -> true);
+        hosts.all()
+                .forEach(host ->
+                        host.run("sh", "-c", "docker rm -f $(docker ps -q)").expectSuccess());
+        return seconds;
     }
 
     /** Returns the CPU time of the worker's orchestrator, and that of its engine. */

@@ -93,11 +93,15 @@ public final class EverydayBench extends MultiHostBench {
     private void measureFollowedLogs(int tasks, int lines) {
         String service = startLogging(tasks, lines, "node.role==worker");
         long bytes = (long) tasks * lines * LINE_BYTES;
-        String script = "exec < <(exec \"$@\"); head -c " + bytes + " | wc -c; kill $!";
-        compare(
-                "service logs --follow, %d tasks with %d lines".formatted(tasks, lines),
-                client -> time(manager, client, script, "service logs --raw --follow " + service, bytes));
-        remove(service);
+        // Swarm mode can stall if several tasks of one node send their logs.
+        String script = "exec < <(exec timeout 30 \"$@\"); head -c " + bytes + " | wc -c; kill $! || :";
+        try {
+            compare(
+                    "service logs --follow, %d tasks with %d lines".formatted(tasks, lines),
+                    client -> time(manager, client, script, "service logs --raw --follow " + service, bytes));
+        } finally {
+            remove(service);
+        }
     }
 
     /** Returns the service's name when all tasks have written their lines. */

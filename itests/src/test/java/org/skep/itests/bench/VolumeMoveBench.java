@@ -5,13 +5,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Random;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /**
  * {@code itests/bench/run volume-move}: moves the volume of a running task from a manager to a worker, and copies the
- * same files with rsync over SSH. Prints {@code label|Skep|unit|peer} for each result.
+ * same files with rsync over SSH. Prints {@code label|Skep|unit|peer} for each result. The arguments are sizes in MB.
  */
 public final class VolumeMoveBench {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -38,15 +39,14 @@ public final class VolumeMoveBench {
         boolean done = false;
         try {
             hosts.all().forEach(host -> host.skepd().options("--runtime", "docker"));
-            new VolumeMoveBench(hosts.get(1), hosts.get(2))
-                    .measure(List.of(arguments).contains("--quick") ? 10 : 1);
+            new VolumeMoveBench(hosts.get(1), hosts.get(2)).measure(arguments);
             done = true;
         } finally {
             hosts.close(!done);
         }
     }
 
-    private void measure(int divisor) {
+    private void measure(String[] sizes) {
         shell(
                 source,
                 "ssh-keygen -q -t ed25519 -N '' -f %1$s; mkdir /run/sshd; /usr/sbin/sshd -f /dev/null -h %1$s -o ListenAddress=%2$s"
@@ -58,17 +58,24 @@ public final class VolumeMoveBench {
                                 .run("sh", "-c", ssh() + " " + source.address() + " true")
                                 .status()
                         == 0);
-        int megabytes = 1000 / divisor;
-        int files = 100_000 / divisor;
+        Random random = new Random(Long.getLong("skep.seed", 1));
+        for (String size : sizes) {
+            int megabytes = Integer.parseInt(size);
+            measure(megabytes + random.nextInt(megabytes / 10 + 1));
+        }
+    }
+
+    private void measure(int megabytes) {
         measure(
-                "large",
-                megabytes + " MB in 10 files",
-                "head -c %dMB /dev/urandom | split -b %dMB".formatted(megabytes, megabytes / 10));
+                "large" + megabytes,
+                "move of " + megabytes + " MB in 10 files",
+                "head -c %dMB /dev/urandom | split -b %dkB".formatted(megabytes, megabytes * 100));
+        int directories = megabytes / 10;
         measure(
-                "small",
-                files + " files of 4 kB",
+                "small" + megabytes,
+                "move of " + directories * 1000 + " files of 4 kB",
                 "for d in $(seq %d); do mkdir $d; head -c 4MB /dev/urandom | split -a 3 -b 4kB - $d/; done"
-                        .formatted(files / 1000));
+                        .formatted(directories));
     }
 
     private void measure(String volume, String label, String fill) {
@@ -98,8 +105,8 @@ public final class VolumeMoveBench {
         MultiHostBench.await(() -> swarm.skep("volume ls --format {{.Status}}").isBlank());
 
         System.out.printf(
-                Locale.ROOT, "%s: total time|%.1f|s|%.1f%n", label, events.get(2) - start, firstCopy + secondCopy);
-        System.out.printf(Locale.ROOT, "%s: downtime|%.1f|s|%.1f%n", label, events.get(2) - events.get(1), secondCopy);
+                Locale.ROOT, "%s: total time|%.2f|s|%.2f%n", label, events.get(2) - start, firstCopy + secondCopy);
+        System.out.printf(Locale.ROOT, "%s: downtime|%.2f|s|%.2f%n", label, events.get(2) - events.get(1), secondCopy);
     }
 
     private static Path directory(VirtualHost host, String volume) {
