@@ -11,7 +11,10 @@ import org.skep.overlay.routing.PolicyRouting;
  */
 final class DnsListenerRules {
 
-    private static final SocketMatch MATCH = new SocketMatch("raw", "-d " + PolicyRouting.SOURCE + "/32 -i sb+");
+    /** The iptables matches for packets from any overlay network to the DNS server's address. */
+    static final String QUERIES = "-d " + PolicyRouting.SOURCE + "/32 -i sb+";
+
+    private static final SocketMatch MATCH = new SocketMatch("raw", QUERIES);
 
     private final HostSystem host;
     private boolean applied;

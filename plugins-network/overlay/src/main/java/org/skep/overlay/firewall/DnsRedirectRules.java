@@ -19,7 +19,7 @@ import org.skep.overlay.routing.PolicyRouting;
  *
  * <p>{@link DnsListenerRules} marks a query if the local server is down. That test finds a listener by the packet's
  * destination, so one chain writes the server's address into the packet before the test, and another chain restores the
- * original destination afterwards. Both chains run before connection tracking.
+ * original destination afterwards.
  */
 record DnsRedirectRules(Map<String, String> chainsByGateway, Map<String, Chain> chains) {
 
@@ -34,32 +34,35 @@ record DnsRedirectRules(Map<String, String> chainsByGateway, Map<String, Chain> 
     /** Redirects DNS queries. It must come before the rules for published ports, which may include port 53. */
     static final String DNAT_RULE = PROTOCOLS + "th dport 53 iifname . ip daddr vmap @lookups";
 
+    /** Must run before the iptables table "raw". */
+    static final String TEST_RULE = "th dport 53 jump dns_test";
+
+    /** Must run after the iptables table "raw", and before connection tracking. */
+    static final String RESTORE_RULE = "ip daddr " + PolicyRouting.SOURCE + " iifname @bridges jump dns_restore";
+
     static DnsRedirectRules of(DataPlaneConfig config) {
         int port = config.nameServerPort();
         DnsRedirectRules result = new DnsRedirectRules(new HashMap<>(), new HashMap<>());
         String toServer = " dport 53 iifname . ip daddr @gateways ip daddr set " + PolicyRouting.SOURCE;
-        // The iptables table "raw" has the priority -300.
         result.chains.put(
                 "dns_test",
                 new Chain(
-                        "type filter hook prerouting priority -301;",
+                        "",
                         List.of(
                                 "udp" + toServer + " udp dport set " + port,
                                 "tcp" + toServer + " tcp dport set " + port)));
-        String query = "ip daddr " + PolicyRouting.SOURCE + " iifname @bridges ";
         String toGateway = " dport " + port + " ip daddr set iifname map @gateway_of ";
         result.chains.put(
                 "dns_restore",
                 new Chain(
-                        "type filter hook prerouting priority -299;",
+                        "",
                         List.of(
                                 // While the local server is down, put queries in a separate conntrack zone. Otherwise a
                                 // query that reuses an earlier query's source port would match the old conntrack entry
                                 // and go to the local server.
-                                query + "udp dport " + port + " " + SocketMatch.NO_LISTENER
-                                        + " ct original zone set 53",
-                                query + "udp" + toGateway + "udp dport set 53",
-                                query + "tcp" + toGateway + "tcp dport set 53")));
+                                "udp dport " + port + " " + SocketMatch.NO_LISTENER + " ct original zone set 53",
+                                "udp" + toGateway + "udp dport set 53",
+                                "tcp" + toGateway + "tcp dport set 53")));
         for (OverlayNetwork overlay : config.overlays()) {
             String chain = "names_" + overlay.vni();
             result.chainsByGateway.put(

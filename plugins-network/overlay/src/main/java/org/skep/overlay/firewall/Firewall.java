@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 import org.skep.overlay.config.DataPlaneConfig;
 import org.skep.overlay.config.OverlayNetwork;
 import org.skep.overlay.host.HostSystem;
-import org.skep.overlay.routing.PolicyRouting;
 
 /**
  * Writes this host's IPv4 firewall state: Skep's nftables table, and iptables chains that let overlay traffic pass the
@@ -67,16 +66,18 @@ public final class Firewall {
     private static List<String> acceptRules(DataPlaneConfig config, Collection<ServiceRules> services) {
         List<String> rules = new ArrayList<>();
         String acceptIfDnat = " -m conntrack --ctstate DNAT -j ACCEPT";
-        for (OverlayNetwork overlay : config.overlays()) {
-            String bridge = overlay.bridge();
-            rules.add(FORWARD_CHAIN + " -i " + bridge + " -o " + bridge + " -j ACCEPT");
+        List<String> bridges =
+                config.overlays().stream().map(OverlayNetwork::bridge).toList();
+        // Most packets stay on their network, so these rules come first.
+        bridges.forEach(bridge -> rules.add(FORWARD_CHAIN + " -i " + bridge + " -o " + bridge + " -j ACCEPT"));
+        for (String bridge : bridges) {
             rules.add(FORWARD_CHAIN + " -i " + bridge + acceptIfDnat);
             rules.add(FORWARD_CHAIN + " -o " + bridge + acceptIfDnat);
-            // Allow DNS queries from tasks, even if the host's firewall blocks all input.
-            for (String protocol : List.of("udp", "tcp")) {
-                rules.add(INPUT_CHAIN + " -d " + PolicyRouting.SOURCE + "/32 -i " + bridge + " -p " + protocol
-                        + " --dport " + config.nameServerPort() + " -j ACCEPT");
-            }
+        }
+        // Allow DNS queries from tasks, even if the host's firewall blocks all input.
+        for (String protocol : List.of("udp", "tcp")) {
+            rules.add(INPUT_CHAIN + " " + DnsListenerRules.QUERIES + " -p " + protocol + " --dport "
+                    + config.nameServerPort() + " -j ACCEPT");
         }
         config.overlays().stream()
                 .filter(OverlayNetwork::encrypted)

@@ -23,6 +23,10 @@ import org.skep.overlay.routing.PolicyRouting;
 /**
  * Builds this host's IPv4 nftables table from the base chains and the rules of each service. Replies return through the
  * host on which their connection entered the routing mesh, so tasks see the client's real address.
+ *
+ * <p>Every packet passes the base chains of the type "filter", and a packet of an overlay network passes them again
+ * inside its VXLAN packet. These chains are therefore few and short: a rule starts with a comparison instead of a set
+ * lookup, and rules with a common condition are in a separate chain.
  */
 final class Ipv4Rules {
 
@@ -94,6 +98,7 @@ final class Ipv4Rules {
         rules.elementsOf("lookups").putAll(dnsRedirect.chainsByGateway());
         rules.chains.putAll(dnsRedirect.chains());
         rules.addRawChains();
+        rules.addOriginChains();
         rules.addDnatChains();
         rules.addSnatAndFilterChains(services);
         rules.addRoutingMarks();
@@ -134,20 +139,20 @@ final class Ipv4Rules {
     private void addRawChains() {
         List<String> prerouting = new ArrayList<>();
         List<String> output = new ArrayList<>();
+        prerouting.add("ip daddr 127.0.0.0/8 iifname != \"lo\" drop");
         // Match only this swarm's VXLAN IDs, because other software may use the same port.
         vxlanMatches(/* encrypted= */ false).forEach(match -> {
-            prerouting.add(match + "ip saddr != @nodes drop");
-            prerouting.add(match + "notrack");
-            output.add(match + "notrack");
+            prerouting.add(match + "goto vxlan_in");
+            output.add(match + "notrack accept");
         });
         vxlanMatches(/* encrypted= */ true).forEach(match -> {
             prerouting.add(match + "iifname != \"" + HostSystem.WIREGUARD_LINK + "\" drop");
-            prerouting.add(match + "notrack");
+            prerouting.add(match + "notrack accept");
             output.add(match + "oifname != \"" + HostSystem.WIREGUARD_LINK + "\" drop");
-            output.add(match + "notrack");
+            output.add(match + "notrack accept");
         });
-        // Here and below, the most selective match comes first.
-        prerouting.add("ip daddr 127.0.0.0/8 iifname != \"lo\" drop");
+        addChain("vxlan_in", List.of("ip saddr != @nodes drop", "notrack"));
+        prerouting.add(DnsRedirectRules.TEST_RULE);
         // Use one conntrack zone per entry host, because the same client port may arrive through two hosts at once.
         config.ingress()
                 .ifPresent(ingress -> prerouting.add(
@@ -156,7 +161,9 @@ final class Ipv4Rules {
         // and are retried instead of failing immediately.
         output.add("icmp type destination-unreachable icmp code port-unreachable @th,240,16 " + config.nameServerPort()
                 + " ip saddr " + PolicyRouting.SOURCE + " drop");
-        addBaseChain("early", "filter hook prerouting priority -300", prerouting);
+        // The iptables table "raw", which tests for the DNS server, has the priority -300.
+        addBaseChain("early", "filter hook prerouting priority -301", prerouting);
+        addBaseChain("after_raw", "filter hook prerouting priority -299", List.of(DnsRedirectRules.RESTORE_RULE));
         addBaseChain("early_out", "filter hook output priority -300", output);
     }
 
@@ -176,27 +183,32 @@ final class Ipv4Rules {
                 .toList();
     }
 
-    private void addDnatChains() {
-        List<String> originRules = new ArrayList<>();
+    /** Chooses the destination MAC address of a bridged packet. */
+    private void addOriginChains() {
+        List<String> rules = new ArrayList<>();
         Map<String, String> macAddresses = config.containers().macAddresses(/* ipv6= */ false);
         if (!macAddresses.isEmpty()) {
             elementsOf("hardware").putAll(macAddresses);
-            originRules.add("iifname @bridges ether daddr set ip daddr map @hardware");
+            rules.add("iifname @bridges ether daddr set ip daddr map @hardware");
         }
         config.ingress().ifPresent(ingress -> {
             // Mark each connection with the host on which it entered the mesh, and send replies to the MAC address
             // of that host.
-            String fromIngress = " iifname \"" + ingress.bridge() + "\" ct direction ";
-            originRules.add("ct mark 0x0" + fromIngress + "original ct mark set ether saddr map @peer_mark");
+            List<String> meshRules = new ArrayList<>();
+            meshRules.add("ct mark 0x0 ct direction original ct mark set ether saddr map @peer_mark");
             if (ingress.encrypted()) {
                 // Keeps the packets of new connections small enough that WireGuard's packets need no fragments.
-                originRules.add("iifname \"" + ingress.bridge() + "\" tcp flags & syn == syn tcp option maxseg size > "
-                        + ENCRYPTED_MSS + " tcp option maxseg size set " + ENCRYPTED_MSS);
+                meshRules.add("tcp flags & syn == syn tcp option maxseg size > " + ENCRYPTED_MSS
+                        + " tcp option maxseg size set " + ENCRYPTED_MSS);
             }
-
-            originRules.add(HAS_PEER_MARK + fromIngress + "reply ether daddr set ct mark & 0xffffff map @peer_mac");
+            meshRules.add(HAS_PEER_MARK + " ct direction reply ether daddr set ct mark & 0xffffff map @peer_mac");
+            addChain("mesh_origin", meshRules);
+            rules.add("iifname \"" + ingress.bridge() + "\" jump mesh_origin");
         });
-        addBaseChain("origin", "filter hook prerouting priority -150", originRules);
+        addBaseChain("origin", "filter hook prerouting priority -150", rules);
+    }
+
+    private void addDnatChains() {
         String toVips = "meta l4proto { tcp, udp, sctp } ip daddr vmap @vips";
         String toPublishedPorts = " meta l4proto . th dport vmap @ports";
         String localPortsRule = "fib daddr type local" + toPublishedPorts;
@@ -267,14 +279,13 @@ final class Ipv4Rules {
         postroutingRules.add("ip daddr . meta l4proto . th dport @outside ct status dnat masquerade");
         addBaseChain("post", "nat hook postrouting priority 95", postroutingRules);
         // A connection to a virtual IP that no task accepts must not reach this host's own services.
-        String toVirtualIp = "iifname @bridges ct direction original ct original ip daddr @virtual meta l4proto ";
+        String toVirtualIp = "ct direction original iifname @bridges ct original ip daddr @virtual meta l4proto ";
         addBaseChain(
                 "input",
                 "filter hook input priority -5",
                 List.of(
                         toVirtualIp + "!= { icmp, tcp } reject",
-                        "ip daddr " + PolicyRouting.SOURCE + " ct status dnat accept",
-                        "ip daddr " + PolicyRouting.SOURCE + " ct direction original drop"));
+                        "ip daddr " + PolicyRouting.SOURCE + " ct direction original ct status & dnat == 0 drop"));
         // The engine does not filter traffic into the ingress network, so drop everything except traffic to published
         // ports and replies.
         addBaseChain(
@@ -310,8 +321,13 @@ final class Ipv4Rules {
                         .map(overlay -> overlay.address().network().toString())
                         .sorted()
                         .toList(),
-                List.of("iifname . ip daddr @gateways", "iifname . ip daddr @reach"),
-                List.of("ip daddr . meta l4proto . th dport @proxied")));
+                // An established connection to a virtual IP has a task's address by now.
+                List.of("iifname . ip daddr @gateways", "ct state != established iifname . ip daddr @reach"),
+                !elementsOf("proxied").isEmpty()));
+    }
+
+    private void addChain(String name, List<String> rules) {
+        chains.put(name, new Chain("", rules));
     }
 
     private void addBaseChain(String name, String hook, List<String> rules) {

@@ -25,21 +25,22 @@ public final class RoutingMarks {
      * @param family {@code ip} or {@code ip6}
      * @param subnets the subnets of this host's overlay networks; not empty
      * @param incoming additional nftables matches for received packets to mark
-     * @param outgoing additional nftables matches for locally generated packets to mark
+     * @param proxied whether the set {@code proxied}, the targets of {@code docker-proxy}, has elements
      */
     public static Map<String, Chain> chains(
-            String family, Collection<String> subnets, List<String> incoming, List<String> outgoing) {
-        String toOverlay = family + " daddr { " + String.join(", ", subnets) + " } ";
-        List<String> common = List.of(
-                toOverlay + "ct direction reply ct mark & " + MARK + " != 0" + SET_MARK,
-                "ct direction reply accept",
-                toOverlay + "ct status dnat" + SET_MARK);
+            String family, Collection<String> subnets, List<String> incoming, boolean proxied) {
+        String markIfToOverlay = family + " daddr { " + String.join(", ", subnets) + " }" + SET_MARK;
+        List<String> common = List.of("ct direction reply goto mark_reply", "ct status dnat " + markIfToOverlay);
         List<String> preroutingRules = new ArrayList<>(common);
-        preroutingRules.add("iifname @bridges ct mark set ct mark | " + MARK);
+        preroutingRules.add("ct mark & " + MARK + " == 0 iifname @bridges ct mark set ct mark | " + MARK);
         incoming.forEach(match -> preroutingRules.add(match + SET_MARK));
         List<String> outputRules = new ArrayList<>(common);
-        outgoing.forEach(match -> outputRules.add(match + SET_MARK));
+        if (proxied) {
+            outputRules.add(family + " daddr . meta l4proto . th dport @proxied" + SET_MARK);
+        }
         return Map.of(
+                "mark_reply",
+                new Chain("", List.of("ct mark & " + MARK + " != 0 " + markIfToOverlay)),
                 // Mark packets after all destination NAT, including the engine's.
                 "mark_in",
                 new Chain("type filter hook prerouting priority -90;", preroutingRules),

@@ -72,7 +72,7 @@ final class Ipv6Rules {
                         .sorted()
                         .toList(),
                 List.of(),
-                List.of("ip6 daddr . meta l4proto . th dport @proxied")));
+                !containers.proxiedPorts(/* ipv6= */ true).isEmpty()));
         rules.addBaseChain("post", "nat hook postrouting priority 95", hairpinSnatRules);
         // A virtual IP without tasks leads to this host. Reject such traffic, but let the kernel answer pings and
         // reset TCP connections.

@@ -144,6 +144,24 @@ class Ipv4RulesTest {
                         "meta l4proto udp dnat to 10.0.0.11:80");
     }
 
+    /** Each further rule slows down all traffic of the host. */
+    @Test
+    void keepsTheChainsThatEveryPacketPassesShort() {
+        swarm.web();
+        swarm.task("a", "one", 11, true);
+        assertThat(rules().chains().values().stream()
+                        .filter(chain -> chain.hook().matches("type (filter|route) .*"))
+                        .flatMap(chain -> chain.rules().stream()))
+                .hasSizeLessThanOrEqualTo(19);
+    }
+
+    @Test
+    void looksUpProxiedPortsOnlyIfThereAreAny() {
+        assertThat(rules().chains().get("mark_out").rules()).noneMatch(rule -> rule.contains("@proxied"));
+        containers = new ContainerAddresses(Set.of(), Map.of(), Set.of("10.0.1.65 . tcp . 80"));
+        assertThat(rules().chains().get("mark_out").rules()).anyMatch(rule -> rule.contains("@proxied"));
+    }
+
     @Test
     void updateContainsOnlyChanges() {
         swarm.web();
