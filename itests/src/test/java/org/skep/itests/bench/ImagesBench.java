@@ -67,6 +67,8 @@ public final class ImagesBench {
         SwarmFixture.eventually(
                 "docker-registry listens", () -> shell(manager, probe).equals("{}"));
 
+        // The first task of a daemon starts more slowly, which would count against the peer.
+        swarm.skep("service create -q --mode global --name first busybox sleep 9999");
         List<Double> peer = distribute("peer", peerAddress(), "docker");
         List<Double> skep = distribute("skep", "skep.internal", "docker -H unix://state/docker.sock");
 

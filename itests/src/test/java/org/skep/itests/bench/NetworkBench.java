@@ -2,6 +2,7 @@ package org.skep.itests.bench;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -87,6 +88,8 @@ public final class NetworkBench extends MultiHostBench {
         Route host = route(first::command, second.address(), DIRECT_PORT);
         Route overlay = route(caller, addressOf(second, "server"), INGRESS_PORT);
         List<RoutePair> pairs = new ArrayList<>();
+        // Skep's rules also slow down the traffic between hosts, so the following ratio alone would favor Skep.
+        pairs.add(new RoutePair("overlay (Gbit/s, requests/s, microseconds)", overlay, Optional.empty()));
         pairs.add(new RoutePair("overlay : host to host", overlay, host));
         if (orchestrator.supportsLoadBalancing()) {
             Route virtual = route(caller, virtualIp(first), INGRESS_PORT);

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.function.UnaryOperator;
@@ -25,7 +26,7 @@ final class ThroughputComparison implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern RATE = Pattern.compile("Requests/sec: +([0-9.]+)");
     private static final Pattern MEDIAN = Pattern.compile("50% +([0-9.]+)(us|ms|s)");
-    private static final Map<String, Double> SECONDS_PER_UNIT = Map.of("us", 1e-6, "ms", 1e-3, "s", 1.0);
+    private static final Map<String, Double> MICROS_PER_UNIT = Map.of("us", 1.0, "ms", 1e3, "s", 1e6);
 
     private final List<BackgroundProcess> servers = new ArrayList<>();
 
@@ -38,8 +39,12 @@ final class ThroughputComparison implements AutoCloseable {
      */
     record Route(UnaryOperator<List<String>> clientWrapper, String address, int iperfPort, int httpPort) {}
 
-    /** A route and the baseline that it is compared with. */
-    record RoutePair(String label, Route route, Route baseline) {}
+    /** A route and its baseline. Without a baseline, the results are in Gbit/s, requests per second and microseconds. */
+    record RoutePair(String label, Route route, Optional<Route> baseline) {
+        RoutePair(String label, Route route, Route baseline) {
+            this(label, route, Optional.of(baseline));
+        }
+    }
 
     /** Starts an iperf3 server and an HTTP server. */
     void startServers(UnaryOperator<List<String>> wrapper, int iperfPort, int httpPort) {
@@ -53,7 +58,7 @@ final class ThroughputComparison implements AutoCloseable {
     /** @param sink receives the label and the median ratio of each comparison */
     void compare(List<RoutePair> pairs, int rounds, ResultSink sink) {
         pairs.stream()
-                .flatMap(pair -> Stream.of(pair.route(), pair.baseline()))
+                .flatMap(pair -> Stream.concat(Stream.of(pair.route()), pair.baseline().stream()))
                 .forEach(route -> MultiHostBench.await(() -> isReachable(route)));
         compare(pairs, "throughput", rounds, ThroughputComparison::measureGigabits, sink);
         compare(pairs, "requests/s of 200 connections", rounds, ThroughputComparison::measureRequestRate, sink);
@@ -72,7 +77,7 @@ final class ThroughputComparison implements AutoCloseable {
             Map<Route, Double> values = new HashMap<>();
             Function<Route, Double> value = route -> values.computeIfAbsent(route, metric::applyAsDouble);
             pairs.forEach(pair -> ratios.computeIfAbsent(pair, key -> new ArrayList<>())
-                    .add(value.apply(pair.route()) / value.apply(pair.baseline())));
+                    .add(value.apply(pair.route()) / pair.baseline().map(value).orElse(1.0)));
             System.err.println(kind + ": " + values.values());
         }
         ratios.forEach((pair, all) -> sink.accept(pair.label() + ", " + kind, MultiHostBench.median(all)));
@@ -101,7 +106,7 @@ final class ThroughputComparison implements AutoCloseable {
 
     private static double measureRoundTrip(Route route) {
         Matcher median = findMatch(MEDIAN, wrk(route, 1));
-        return Double.parseDouble(median.group(1)) * SECONDS_PER_UNIT.get(median.group(2));
+        return Double.parseDouble(median.group(1)) * MICROS_PER_UNIT.get(median.group(2));
     }
 
     private static String wrk(Route route, int connections) {
