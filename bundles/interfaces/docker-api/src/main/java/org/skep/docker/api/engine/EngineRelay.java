@@ -14,8 +14,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import org.skep.api.util.RequestMemory;
 import org.skep.docker.api.http.DisconnectWatcher;
@@ -38,9 +36,6 @@ final class EngineRelay implements Closeable {
 
     /** Bodies up to this size are buffered. Larger bodies are streamed. */
     private static final int MAX_BUFFERED_BODY = 64 * 1024;
-
-    /** How long to keep reading a client's input after the engine's output has ended. */
-    private static final int LINGER_SECONDS = 2;
 
     private static final String CONNECTION = "connection";
     private static final String UPGRADE = "upgrade";
@@ -214,10 +209,7 @@ final class EngineRelay implements Closeable {
             for (int count = engineOutput.read(buffer); count >= 0; count = engineOutput.read(buffer)) {
                 client.write(buffer, 0, count);
             }
-            client.endOutput();
-            // Wait for the client's input to end, because closing the socket while the client is still writing could
-            // discard the end of the output.
-            awaitInput(input);
+            HijackedConnections.endOutput(client, input);
         }
     }
 
@@ -244,16 +236,6 @@ final class EngineRelay implements Closeable {
         } catch (IOException e) {
             LOG.debug("The engine stopped reading the client's input", e);
             return false;
-        }
-    }
-
-    private static void awaitInput(Future<?> input) {
-        try {
-            input.get(LINGER_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException | CancellationException e) {
-            LOG.debug("The client's input did not end after the output ended", e);
         }
     }
 

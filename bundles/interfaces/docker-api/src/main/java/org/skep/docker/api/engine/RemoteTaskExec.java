@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import org.skep.api.SkepException;
 import org.skep.api.text.FailureText;
 import org.skep.control.TaskAccess;
@@ -238,6 +239,7 @@ final class RemoteTaskExec {
         private final Exchange exchange;
         private final String contentType;
         private Optional<Connection> connection = Optional.empty();
+        private Future<?> inputReader = CompletableFuture.completedFuture(null);
 
         AttachedConsole(Exchange exchange, String contentType) {
             this.exchange = exchange;
@@ -256,7 +258,7 @@ final class RemoteTaskExec {
             try {
                 Connection client = exchange.takeOver(upgrade ? AnswerHead.SWITCHING : 200, headers);
                 connection = Optional.of(client);
-                disconnectWatcher.runAsync(() -> forwardInput(client));
+                inputReader = disconnectWatcher.runAsync(() -> forwardInput(client));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -270,7 +272,9 @@ final class RemoteTaskExec {
                         count = client.read(buffer, 0, BUFFER_SIZE)) {
                     if (command.getInput()) {
                         ByteString data = ByteString.copyFrom(buffer, 0, count);
+                        // The input is dropped after the command has ended.
                         send(ExecInput.newBuilder().setData(data).build())
+                                .exceptionally(_ -> null)
                                 .toCompletableFuture()
                                 .get();
                     }
@@ -279,7 +283,7 @@ final class RemoteTaskExec {
                     send(ExecInput.newBuilder().setEnd(true).build());
                 }
             } catch (IOException | ExecutionException e) {
-                LOG.debug("The command exited or its client disconnected", e);
+                LOG.debug("The client of exec {} disconnected", id, e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -323,7 +327,7 @@ final class RemoteTaskExec {
         public void close() {
             connection.ifPresent(client -> {
                 try (client) {
-                    client.endOutput();
+                    HijackedConnections.endOutput(client, inputReader);
                 } catch (IOException e) {
                     LOG.debug("The client of exec {} disconnected", id, e);
                 }

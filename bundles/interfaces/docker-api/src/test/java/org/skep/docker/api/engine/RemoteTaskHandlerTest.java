@@ -324,6 +324,19 @@ class RemoteTaskHandlerTest {
                 .contains("task web.1 does not run");
     }
 
+    /** A socket that is closed with unread input resets the connection, which Docker's client reports as a failure. */
+    @Test
+    void readsInputThatArrivesAfterTheCommandHasEnded() throws IOException {
+        try (RawConnection client = started(createExec(CONTAINER, "\"nosuch\""))) {
+            assertThat(client.readAll()).contains("there is no nosuch in the task");
+
+            client.send(new byte[1 << 20]);
+            client.endOutput();
+
+            assertThat(client.readAll()).isEmpty();
+        }
+    }
+
     @Test
     void rejectsAttach() throws IOException {
         assertThat(proxySocket.send("POST /containers/web.1.task1/attach?stream=1&stdout=1 HTTP/1.1\r\n\r\n"))
