@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.skep.api.SkepException;
 import org.skep.control.Control;
 import org.skep.control.Logs;
@@ -63,6 +65,8 @@ public record LogEndpoints(Control control, DisconnectWatcher disconnectWatcher)
         String contentType = "application/vnd.docker." + (multiplexedContentType ? "multiplexed" : "raw") + "-stream";
         try (OutputStream stream = call.stream(contentType)) {
             disconnectWatcher.runUntilDisconnect(call.exchange(), () -> {
+                // Docker's client stops at the first warning, so warnings wait for the end of the stream.
+                Set<String> warnings = new LinkedHashSet<>();
                 try {
                     control.logs()
                             .read(
@@ -75,11 +79,12 @@ public record LogEndpoints(Control control, DisconnectWatcher disconnectWatcher)
                                                 .forEach(line -> frames.writeBytes(encoder.encode(line)));
                                         write(stream, frames.toByteArray());
                                     },
-                                    warning -> write(stream, encoder.warning(warning)));
+                                    warnings::add);
                 } catch (SkepException e) {
                     // The status has been sent. Without an error frame, the client would see empty logs.
                     write(stream, encoder.warning(e.line()));
                 }
+                warnings.forEach(warning -> write(stream, encoder.warning(warning)));
             });
         } catch (UncheckedIOException e) {
             throw e.getCause();
