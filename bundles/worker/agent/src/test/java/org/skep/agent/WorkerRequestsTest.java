@@ -132,12 +132,12 @@ class WorkerRequestsTest extends WorkerTestBase {
         host.command("yes", Workload.running());
         FakeManager.Responses responses = exec("t1", "yes");
         eventually("the command runs", () -> host.execs("t1").size() == 1);
-        String much = "x".repeat(100_000);
+        String much = "x".repeat(1_000_000);
         host.execs("t1").get(0).print(LogSink.Stream.STDERR, much);
         assertThat(responses.heard)
                 .hasSize(4)
                 .allSatisfy(
-                        message -> assertThat(message.getExec().getErr().size()).isLessThanOrEqualTo(32 << 10));
+                        message -> assertThat(message.getExec().getErr().size()).isLessThanOrEqualTo(256 << 10));
         host.execs("t1").get(0).end(0);
         responses.end.get(60, TimeUnit.SECONDS);
     }
