@@ -95,10 +95,7 @@ public final class ResticRepository {
         Result result = run(ROOT, OPEN_TIMEOUT, List.of("snapshots", "--json", "--no-lock", "--host", HOST));
         ResticOutput output = result.output();
         if (result.status() == 0) {
-            new SnapshotCache(cache)
-                    .retainOnly(output.result().stream()
-                            .map(fields -> fields.get("id"))
-                            .collect(Collectors.toSet()));
+            trimCache(output);
             return Optional.of(output.result().stream()
                     .map(fields -> VolumeSnapshot.newBuilder()
                             .setId(fields.get("id"))
@@ -129,6 +126,13 @@ public final class ResticRepository {
         throw unreachable(output.reason());
     }
 
+    private void trimCache(ResticOutput listing) {
+        new SnapshotCache(cache)
+                .retainOnly(listing.result().stream()
+                        .map(fields -> fields.get("id"))
+                        .collect(Collectors.toSet()));
+    }
+
     private static Consistency consistency(Map<String, String> snapshot) {
         return CONSISTENCY_MARKS.entrySet().stream()
                 .filter(mark -> mark.getValue().equals(snapshot.get("excludes")))
@@ -145,6 +149,15 @@ public final class ResticRepository {
 
     /** Creates the repository if necessary, removes stale locks, and checks that a backup can lock the repository. */
     public void prepare() throws InterruptedException {
+        // Each restic process takes half a second to derive the key. This listing also takes a lock.
+        if (run(ROOT, OPEN_TIMEOUT, List.of("unlock")).status() == 0) {
+            Result listing = run(ROOT, OPEN_TIMEOUT, List.of("snapshots", "--json", "--host", HOST));
+            if (listing.status() == 0) {
+                trimCache(listing.output());
+                return;
+            }
+        }
+        // The repository is missing, or one of these steps reports why the repository is unusable.
         if (snapshots().isEmpty()) {
             open("init");
         } else {

@@ -244,9 +244,21 @@ class VolumeBackupHandlerTest {
     }
 
     @Test
+    void preparingAUsableRepositoryTakesTwoProcesses() throws Exception {
+        Path calls = root.resolve("calls");
+        VolumeBackupHandler handler = withFakeRestic("*) echo \"$*\" >>'" + calls + "'; echo '[]';;\n");
+
+        VolumeBackupStepResult result =
+                handler.handle(directories, step.setAction(Action.PREPARE).build());
+
+        assertThat(result.hasProblem()).isFalse();
+        assertThat(Files.readAllLines(calls)).containsExactly("unlock", "snapshots --json --host skep");
+    }
+
+    @Test
     void preparingFailsIfALostHostHoldsTheLock() throws Exception {
         VolumeBackupHandler handler = withFakeRestic("""
-        snapshots*|unlock) echo '[]';;
+        snapshots*--no-lock*|unlock) echo '[]';;
         *) echo 'unable to create lock in backend: repository is already locked exclusively by PID 7 on host2 by root'; exit 1;;
         """);
 
