@@ -135,7 +135,7 @@ class IngressIT {
 
     /** Restarts each daemon. */
     private void upgrade() {
-        swarm.skep("swarm upgrade " + Distribution.unpack().archive("0.99.0", manager.home()));
+        swarm.startUpgrade(Distribution.unpack().archive("0.99.0", manager.home()));
         SwarmFixture.awaitValue(
                 "both hosts are upgraded",
                 Duration.ofMinutes(5),

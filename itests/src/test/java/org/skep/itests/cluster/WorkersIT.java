@@ -150,11 +150,11 @@ class WorkersIT {
         Map<String, String> acknowledged;
         try (ConfigWriters writers = new ConfigWriters("upgrade", swarm.managers(), Duration.ofMillis(700))) {
             assertThat(swarm.skep("swarm upgrade --dry-run " + archive).lines()).hasSize(6);
-            swarm.skep("swarm upgrade " + archive);
+            swarm.startUpgrade(archive);
             awaitVersion("0.99.0", 1);
             swarm.skep("swarm upgrade --rollback");
             awaitVersion(old, 5);
-            swarm.skep("swarm upgrade " + archive);
+            swarm.startUpgrade(archive);
             awaitVersion("0.99.0", 5);
             writers.awaitProgress();
             writers.stop();

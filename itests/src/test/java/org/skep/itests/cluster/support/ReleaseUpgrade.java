@@ -48,7 +48,7 @@ public final class ReleaseUpgrade {
      * the state that this build has written.
      */
     public void upgradeHalfwayAndRollBack() {
-        swarm.skep("swarm upgrade " + Distribution.archiveFile());
+        swarm.startUpgrade(Distribution.archiveFile());
         await(
                 "a manager runs " + newVersion,
                 () -> swarm.managers().stream().map(VirtualHost::name).anyMatch(upgradedHosts(newVersion)::contains));
@@ -59,7 +59,7 @@ public final class ReleaseUpgrade {
 
     /** Upgrades all hosts. */
     public void upgrade() {
-        swarm.skep("swarm upgrade " + Distribution.archiveFile());
+        swarm.startUpgrade(Distribution.archiveFile());
         awaitComplete(newVersion);
     }
 

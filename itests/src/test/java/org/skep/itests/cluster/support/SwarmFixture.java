@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -161,6 +162,15 @@ public final class SwarmFixture {
     /** Runs a command on a manager. The command must succeed. */
     public String skep(String command) {
         return anyManager().skep(command).expectSuccess();
+    }
+
+    /** The command copies and unpacks the whole archive, which can outlast the usual timeout while other tests run. */
+    public void startUpgrade(Path archive) {
+        anyManager()
+                .skepd()
+                .shell()
+                .run("swarm upgrade " + archive, "", Duration.ofMinutes(5))
+                .expectSuccess();
     }
 
     /** Runs a list command and returns its rows, with the given template fields as columns. */
