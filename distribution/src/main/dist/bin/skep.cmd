@@ -8,5 +8,5 @@ set "skep_home=%~dp0.."
     -Dslf4j.internal.verbosity=ERROR -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider ^
     -Dorg.apache.sshd.security.registrars=none %SKEP_OPTS% ^
     -cp "%skep_home%\lib\*;%skep_home%\bundles\02-libraries\*;%skep_home%\bundles\03-state\*;%skep_home%\bundles\07-commands\*;%skep_home%\bundles\08-shell\*" ^
-    org.skep.client.Skep %*
+    org.skep.launcher.ClientLauncher %*
 exit /b %ERRORLEVEL%

@@ -16,7 +16,7 @@ import org.skep.shell.line.ShellLine;
  * @param batchFlags the flags for {@code source}
  * @param words the command's arguments; empty for the interactive shell or a batch
  */
-record ClientArguments(
+public record ClientArguments(
         boolean help,
         boolean version,
         Optional<Path> stateDir,
@@ -28,7 +28,7 @@ record ClientArguments(
         List<String> batchFlags,
         List<String> words) {
 
-    static final String USAGE = """
+    public static final String USAGE = """
             Usage: skep [-H HOST | --state-dir DIR] [COMMAND...]
                    skep [-H HOST | --state-dir DIR] [BATCH-OPTIONS] -f FILE
                    skep [-H HOST | --state-dir DIR] [BATCH-OPTIONS] < FILE

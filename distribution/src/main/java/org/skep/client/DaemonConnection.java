@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.apache.sshd.client.ClientBuilder;
 import org.apache.sshd.client.SshClient;
 import org.apache.sshd.client.auth.pubkey.UserAuthPublicKeyFactory;
@@ -49,9 +50,11 @@ final class DaemonConnection {
     private static final int SIGPIPE_EXIT_STATUS = 141;
 
     private final Path stateDir;
+    private final Supplier<Path> defaultStateDir;
 
-    DaemonConnection(Path stateDir) {
+    DaemonConnection(Path stateDir, Supplier<Path> defaultStateDir) {
         this.stateDir = stateDir;
+        this.defaultStateDir = defaultStateDir;
     }
 
     /** Runs the interactive shell until the user exits. */
@@ -78,7 +81,7 @@ final class DaemonConnection {
             try {
                 return runSession(in, terminal, opener);
             } catch (DaemonNotRunningException e) {
-                if (!e.isStarting()) {
+                if (!e.isStarting(defaultStateDir)) {
                     throw e;
                 }
                 LockSupport.parkNanos(RETRY_DELAY.toNanos());

@@ -8,9 +8,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.skep.launcher.StateLocation;
+import org.skep.daemon.Daemon;
 
 /** No daemon is running for a state directory. */
 final class DaemonNotRunningException extends ClientException {
@@ -40,10 +41,10 @@ final class DaemonNotRunningException extends ClientException {
 
     private static String startHint(Path stateDir) {
         boolean rootHasState = Files.notExists(stateDir)
-                && Files.exists(StateLocation.ROOT_DEFAULT)
+                && Files.exists(Daemon.ROOT_STATE_DIR)
                 && !"root".equals(System.getProperty("user.name"));
         return rootHasState
-                ? " (root's state is in " + StateLocation.ROOT_DEFAULT + ": use sudo, or ssh with your own key)"
+                ? " (root's state is in " + Daemon.ROOT_STATE_DIR + ": use sudo, or ssh with your own key)"
                 : " (start one with: skepd --state-dir " + stateDir + ")";
     }
 
@@ -59,7 +60,7 @@ final class DaemonNotRunningException extends ClientException {
     }
 
     /** Returns whether this user has just started a daemon, which may not have created its state directory yet. */
-    boolean isStarting() {
+    boolean isStarting(Supplier<Path> defaultStateDir) {
         Instant earliestStart = Instant.now().minus(MAX_STARTUP_TIME);
         Info self = ProcessHandle.current().info();
         return ProcessHandle.allProcesses()
@@ -69,7 +70,7 @@ final class DaemonNotRunningException extends ClientException {
                 .filter(info -> info.user().equals(self.user()))
                 .flatMap(info -> info.arguments().stream())
                 .map(List::of)
-                .anyMatch(arguments -> isDaemon(arguments) && usesStateDir(arguments));
+                .anyMatch(arguments -> isDaemon(arguments) && usesStateDir(arguments, defaultStateDir));
     }
 
     /**
@@ -81,11 +82,11 @@ final class DaemonNotRunningException extends ClientException {
                 || !arguments.isEmpty() && arguments.get(0).endsWith("bin/skepd");
     }
 
-    private boolean usesStateDir(List<String> arguments) {
+    private boolean usesStateDir(List<String> arguments, Supplier<Path> defaultStateDir) {
         Matcher matcher = STATE_DIR_FLAG.matcher(String.join("\n", arguments));
         // Compare only the end of the path, because the flag's value may be relative to the daemon's working directory.
         return matcher.find()
                 ? stateDir.endsWith(Path.of(matcher.group(1)).normalize())
-                : stateDir.equals(Skep.defaultStateDir());
+                : stateDir.equals(defaultStateDir.get());
     }
 }

@@ -7,22 +7,34 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.skep.client.remote.RemoteCommand;
 import org.skep.client.ssh.SshConfig;
 import org.skep.client.ssh.UserAccount;
 import org.skep.client.terminal.UserTerminal;
-import org.skep.launcher.StateLocation;
 import org.skep.shell.line.ShellLine;
 
 /** The entry point of {@code skep}, the client for the daemon on this host or on another host. */
 public final class Skep {
 
-    private Skep() {}
+    private final String version;
+    private final Supplier<Path> configuredStateDir;
 
-    public static void main(String[] args) {
+    private Skep(String version, Supplier<Path> configuredStateDir) {
+        this.version = version;
+        this.configuredStateDir = configuredStateDir;
+    }
+
+    /**
+     * Runs the client, and exits with its status.
+     *
+     * @param configuredStateDir returns the state directory that the daemon uses without {@code --state-dir}, or throws
+     *     {@link IllegalArgumentException} if the daemon's settings are invalid
+     */
+    public static void run(String[] args, String version, Supplier<Path> configuredStateDir) {
         int status;
         try {
-            status = run(ClientArguments.parse(args));
+            status = new Skep(version, configuredStateDir).run(ClientArguments.parse(args));
         } catch (ClientException e) {
             // End the line with CR LF on a terminal, because the terminal may still be in raw mode.
             String newline = LocalTerminal.detect().isPresent() ? "\r\n" : "\n";
@@ -34,13 +46,13 @@ public final class Skep {
         Runtime.getRuntime().halt(status);
     }
 
-    private static int run(ClientArguments arguments) {
+    private int run(ClientArguments arguments) {
         if (arguments.help()) {
             System.out.println(ClientArguments.USAGE);
             return 0;
         }
         if (arguments.version()) {
-            System.out.println("skep " + Skep.class.getPackage().getImplementationVersion());
+            System.out.println("skep " + version);
             return 0;
         }
         Optional<LocalTerminal> terminal = LocalTerminal.detect();
@@ -55,7 +67,7 @@ public final class Skep {
         if (UserAccount.current().isWindows()) {
             throw ClientException.usage("skepd does not run on Windows: select a node with -H or SKEP_HOST");
         }
-        DaemonConnection connection = new DaemonConnection(stateDir(arguments));
+        DaemonConnection connection = new DaemonConnection(stateDir(arguments), this::defaultStateDir);
         if (arguments.file().isPresent()) {
             return connection.run(
                     arguments.batchCommand(), open(arguments.file().get()), Optional.empty());
@@ -108,7 +120,7 @@ public final class Skep {
         return command;
     }
 
-    private static Path stateDir(ClientArguments arguments) {
+    private Path stateDir(ClientArguments arguments) {
         if (arguments.stateDir().isPresent()) {
             return arguments.stateDir().get().toAbsolutePath().normalize();
         }
@@ -119,10 +131,9 @@ public final class Skep {
         return defaultStateDir();
     }
 
-    /** Returns the state directory that the daemon uses without {@code --state-dir}. */
-    static Path defaultStateDir() {
+    private Path defaultStateDir() {
         try {
-            return StateLocation.of(Path.of(System.getProperty("skep.home", ".")));
+            return configuredStateDir.get();
         } catch (IllegalArgumentException e) {
             throw ClientException.failed(e.getMessage(), e);
         }

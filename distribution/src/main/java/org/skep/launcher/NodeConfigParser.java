@@ -25,6 +25,7 @@ import org.skep.api.node.NodeConfig.Backups;
 import org.skep.api.node.NodeConfig.LogLevel;
 import org.skep.api.node.NodeConfig.RuntimeChoice;
 import org.skep.api.text.Durations;
+import org.skep.daemon.Daemon;
 import org.skep.daemon.MavenRepository;
 import org.skep.daemon.RebootCommand;
 
@@ -274,7 +275,7 @@ final class NodeConfigParser {
 
     private static Path defaultStateDir() {
         return "root".equals(System.getProperty("user.name"))
-                ? StateLocation.ROOT_DEFAULT
+                ? Daemon.ROOT_STATE_DIR
                 : Path.of(System.getProperty("user.home"), ".local", "state", "skep");
     }
 

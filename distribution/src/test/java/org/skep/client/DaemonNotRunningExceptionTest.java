@@ -10,6 +10,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DaemonNotRunningExceptionTest {
 
+    private static final String DEFAULT_STATE_DIR = "/tmp/default";
+
     @TempDir
     Path directory;
 
@@ -28,7 +30,7 @@ class DaemonNotRunningExceptionTest {
     void assumesDefaultStateDirWithoutFlag() throws IOException, InterruptedException {
         String script = script();
 
-        assertThat(isStarting(Skep.defaultStateDir().toString(), "sh", script)).isTrue();
+        assertThat(isStarting(DEFAULT_STATE_DIR, "sh", script)).isTrue();
         assertThat(isStarting("/tmp/one", "sh", script)).isFalse();
     }
 
@@ -48,7 +50,7 @@ class DaemonNotRunningExceptionTest {
     private static boolean isStarting(String stateDir, String... command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).start();
         try {
-            return new DaemonNotRunningException(Path.of(stateDir), null).isStarting();
+            return new DaemonNotRunningException(Path.of(stateDir), null).isStarting(() -> Path.of(DEFAULT_STATE_DIR));
         } finally {
             process.destroy();
             process.waitFor();

@@ -1,7 +1,12 @@
 package org.skep.daemon;
 
+import java.nio.file.Path;
+
 /** Controls the daemon process. The launcher registers this service. */
 public interface Daemon {
+
+    /** The default state directory of a daemon that runs as root. */
+    Path ROOT_STATE_DIR = Path.of("/var/lib/skep");
 
     /**
      * Stops the daemon because of a fatal error. Returns immediately.
