@@ -79,6 +79,8 @@
     <module>plugins-network/overlay</module>
     <module>plugins-network/proxy</module>
     <module>plugins-volume-nfs</module>
+    <module>bundles/clients/skep</module>
+    <module>bundles/clients/skep-sandbox</module>
     <module>bundles/testing/testkit</module>
     <module>bundles/testing/simulation</module>
     <module>distribution</module>
@@ -294,6 +296,16 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.sandbox</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.sandbox.client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

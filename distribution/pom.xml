@@ -42,23 +42,21 @@
       <artifactId>logback-core</artifactId>
     </dependency>
 
-    <!-- For the client. The daemon loads the same jars as bundles. -->
+    <!-- lib/clients/ -->
     <dependency>
-      <groupId>org.apache.sshd</groupId>
-      <artifactId>sshd-osgi</artifactId>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.client</artifactId>
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
-      <artifactId>org.skep.archives</artifactId>
+      <artifactId>org.skep.sandbox.client</artifactId>
+      <scope>runtime</scope>
     </dependency>
+
+    <!-- For the manual pages. The daemon loads the same jar as a bundle. -->
     <dependency>
       <groupId>org.skep</groupId>
       <artifactId>org.skep.shell</artifactId>
-    </dependency>
-
-    <dependency>
-      <groupId>org.jline</groupId>
-      <artifactId>jline</artifactId>
     </dependency>
 
     <!-- bundles/: nothing here is on a class path -->
@@ -199,6 +197,12 @@
     <dependency>
       <groupId>org.skep</groupId>
       <artifactId>org.skep.access</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.archives</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
@@ -358,19 +362,7 @@
     <dependency>
       <groupId>org.skep</groupId>
       <artifactId>org.skep.proxy</artifactId>
-    </dependency>
-    <!-- For skep-sandbox, which loads these classes from the Docker runtime's bundle -->
-    <dependency>
-      <groupId>com.github.docker-java</groupId>
-      <artifactId>docker-java-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.github.docker-java</groupId>
-      <artifactId>docker-java-transport-httpclient5</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.immutables</groupId>
-      <artifactId>value-annotations</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
@@ -402,11 +394,6 @@
     <dependency>
       <groupId>org.osgi</groupId>
       <artifactId>org.osgi.service.component.annotations</artifactId>
-    </dependency>
-
-    <dependency>
-      <groupId>com.google.jimfs</groupId>
-      <artifactId>jimfs</artifactId>
     </dependency>
   </dependencies>
 
@@ -473,7 +460,7 @@
               <goal>java</goal>
             </goals>
             <configuration>
-              <mainClass>org.skep.client.ManualPages</mainClass>
+              <mainClass>org.skep.manual.ManualPages</mainClass>
               <arguments>
                 <argument>${project.build.directory}/man</argument>
                 <argument>${project.version}</argument>

@@ -101,6 +101,15 @@
         <include>ch.qos.logback:logback-core</include>
       </includes>
     </dependencySet>
+    <!-- A separate directory, because the daemon's class path has all jars in lib -->
+    <dependencySet>
+      <outputDirectory>lib/clients</outputDirectory>
+      <useTransitiveFiltering>false</useTransitiveFiltering>
+      <includes>
+        <include>org.skep:org.skep.client</include>
+        <include>org.skep:org.skep.sandbox.client</include>
+      </includes>
+    </dependencySet>
     <dependencySet>
       <outputDirectory>bundles/01-framework</outputDirectory>
       <useTransitiveFiltering>false</useTransitiveFiltering>

@@ -33,7 +33,7 @@ class ArchitectureIT {
             List.of("bundles/manager", "bundles/worker", "plugins-network", "plugins-volume-nfs"),
             List.of("bundles/interfaces"),
             List.of("shell-commands"),
-            List.of("bundles/features"),
+            List.of("bundles/features", "bundles/clients"),
             List.of("bundles/testing", "distribution", "examples"));
 
     /** The Skep packages that each bundle may import besides its own. Commands use the Control API, never the store. */

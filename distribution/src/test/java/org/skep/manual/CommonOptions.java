@@ -1,4 +1,4 @@
-package org.skep.client;
+package org.skep.manual;
 
 import java.util.ArrayList;
 import java.util.Collection;

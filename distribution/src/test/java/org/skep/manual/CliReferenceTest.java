@@ -1,4 +1,4 @@
-package org.skep.client;
+package org.skep.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

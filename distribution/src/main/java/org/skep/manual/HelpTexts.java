@@ -1,4 +1,4 @@
-package org.skep.client;
+package org.skep.manual;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import org.skep.api.stack.StackSource;
 import org.skep.api.swarm.ServiceExtension;
 import org.skep.api.swarm.ServiceOption;
+import org.skep.client.ClientArguments;
 import org.skep.shell.builtin.Builtins;
 import org.skep.shell.command.CommandEntry;
 import org.skep.shell.command.CommandModel;

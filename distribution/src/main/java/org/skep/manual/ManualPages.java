@@ -1,4 +1,4 @@
-package org.skep.client;
+package org.skep.manual;
 
 import java.io.IOException;
 import java.nio.file.Files;
