@@ -20,7 +20,7 @@ public final class LegacyRoutePorts {
 
     private LegacyRoutePorts() {}
 
-    static List<Integer> of(Annotations service) {
+    public static List<Integer> of(Annotations service) {
         String routes = service.getLabelsOrDefault(LABEL, "");
         return routes.isEmpty()
                 ? List.of()

@@ -94,7 +94,7 @@ public final class PreStartSteps {
     }
 
     /** Covers only the image and the steps, because a stack rollback gives the service new versions of its secrets. */
-    static String digest(ServiceSpec spec) {
+    public static String digest(ServiceSpec spec) {
         MessageDigest digest = Sha256.newDigest();
         TaskSpec task = spec.getTask();
         TaskSpec.Builder steps = TaskSpec.newBuilder().addAllPreStart(task.getPreStartList());
