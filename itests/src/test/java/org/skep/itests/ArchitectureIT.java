@@ -41,21 +41,30 @@ class ArchitectureIT {
             Map.entry("org.skep.protocol", Set.of("api", "api.network", "api.swarm")),
             Map.entry("org.skep.api", Set.of()),
             Map.entry("org.skep.template", Set.of("protocol", "api")),
-            Map.entry("org.skep.compose", Set.of("protocol", "api", "template")),
+            Map.entry("org.skep.compose", Set.of("protocol", "api", "template", "rules")),
             Map.entry("org.skep.http", Set.of("api")),
             Map.entry("org.skep.archives", Set.of("api")),
-            Map.entry("org.skep.docker.json", Set.of("protocol", "api", "template")),
+            Map.entry("org.skep.docker.json", Set.of("protocol", "api", "template", "rules")),
             Map.entry("org.skep.store", Set.of("protocol", "api", "template", "daemon")),
             Map.entry("org.skep.rules", Set.of("protocol", "api", "store", "template", "daemon")),
             Map.entry("org.skep.backup.file", Set.of("protocol", "api", "store", "rules")),
             Map.entry("org.skep.access", Set.of("protocol", "api", "control.access", "template", "http")),
             Map.entry(
                     "org.skep.command.support",
-                    Set.of("protocol", "api", "compose", "control", "docker.json", "shell", "template", "backup.file")),
+                    Set.of(
+                            "protocol",
+                            "api",
+                            "compose",
+                            "control",
+                            "docker.json",
+                            "shell",
+                            "template",
+                            "backup.file",
+                            "rules")),
             Map.entry("org.skep.file.backups", Set.of("protocol", "api", "store", "control", "backup.file")),
             Map.entry(
                     "org.skep.overview",
-                    Set.of("protocol", "api", "control", "docker.json", "shell", "template", "daemon")),
+                    Set.of("protocol", "api", "control", "docker.json", "shell", "template", "daemon", "rules")),
             Map.entry("org.skep.raft", Set.of("protocol", "store", "api", "daemon")),
             Map.entry("org.skep.grpc", Set.of()),
             Map.entry("org.skep.rpc", Set.of("protocol", "api", "store", "daemon")),
@@ -160,7 +169,7 @@ class ArchitectureIT {
                     Set.of("protocol", "api", "compose", "control", "images", "shell", "command.support")),
             Map.entry(
                     "org.skep.compose.projects",
-                    Set.of("protocol", "api", "compose", "control", "shell", "template", "command.support")),
+                    Set.of("protocol", "api", "compose", "control", "shell", "template", "command.support", "rules")),
             Map.entry(
                     "org.skep.migration",
                     Set.of(
@@ -214,7 +223,8 @@ class ArchitectureIT {
                             "shell",
                             "template",
                             "daemon",
-                            "access")),
+                            "access",
+                            "rules")),
             Map.entry(
                     "org.skep.dashboard",
                     Set.of(
@@ -227,7 +237,8 @@ class ArchitectureIT {
                             "template",
                             "daemon",
                             "access",
-                            "overview")),
+                            "overview",
+                            "rules")),
             Map.entry("org.skep.metrics", Set.of("protocol", "api", "control", "http", "shell")),
             Map.entry(
                     "org.skep.shell.commands",
@@ -244,7 +255,8 @@ class ArchitectureIT {
                             "daemon",
                             "backup.file",
                             "access",
-                            "command.support")));
+                            "command.support",
+                            "rules")));
 
     static Stream<Path> skepBundles() {
         return Stream.concat(

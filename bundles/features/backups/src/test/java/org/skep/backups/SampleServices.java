@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.skep.control.Stacks;
 import org.skep.protocol.Annotations;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Mount;
 import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.UpdateConfig;
-import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.revision.StackRelease;
+import org.skep.rules.CheckedUpdates;
+import org.skep.rules.UpdateHolds;
 
 /** The services that tests deploy on a {@link SimulatedSwarm}. */
 public final class SampleServices {

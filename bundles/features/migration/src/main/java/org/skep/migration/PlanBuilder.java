@@ -15,7 +15,7 @@ import org.skep.protocol.NodeSpec;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.control.MigratedNode;
 import org.skep.protocol.control.MigrationObjects;
-import org.skep.protocol.placement.Outdated;
+import org.skep.rules.Outdated;
 
 /** Converts the state of swarm mode to a plan, without any request. */
 record PlanBuilder(SwarmModeState source, Findings findings) {

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.skep.control.Stacks;
 import org.skep.docker.json.JsonValue;
 import org.skep.protocol.Annotations;
+import org.skep.protocol.BindMounts;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Node;
@@ -21,7 +22,6 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.control.MigratedTask;
-import org.skep.protocol.placement.BindMounts;
 import org.skep.protocol.volume.VolumeLocation;
 
 /** Determines the volumes of the migrated services, and the nodes on which the tasks with mounts ran. */

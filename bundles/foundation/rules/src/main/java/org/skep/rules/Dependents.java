@@ -21,7 +21,6 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
-import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.protocol.revision.Revision;
 import org.skep.store.TableIndex;
 import org.skep.store.View;

@@ -19,7 +19,6 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.plugin.DisabledPlugin;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.store.View;

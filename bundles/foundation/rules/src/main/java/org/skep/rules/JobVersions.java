@@ -13,7 +13,6 @@ import org.skep.api.util.Sha256;
 import org.skep.protocol.Config;
 import org.skep.protocol.ConfigReference;
 import org.skep.protocol.JobStatus;
-import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.SecretReference;
 import org.skep.protocol.Service;

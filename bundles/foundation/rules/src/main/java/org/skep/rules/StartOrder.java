@@ -11,7 +11,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.protocol.NodeStatus;
-import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDependency;
@@ -19,11 +18,7 @@ import org.skep.protocol.ServiceDependency.Condition;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.UpdateStatus.UpdateState;
-import org.skep.protocol.placement.Outdated;
-import org.skep.protocol.placement.SlotHealthRules;
-import org.skep.protocol.placement.StaleStatus;
 import org.skep.store.View;
 
 /**

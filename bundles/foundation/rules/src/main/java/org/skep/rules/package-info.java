@@ -1,4 +1,4 @@
-/** The rules for services, revisions and networks that several bundles of a manager share. */
+/** The rules for services, tasks, nodes and networks that managers, commands and features share. */
 @Version("0.1.0")
 @Export(attribute = "x-internal:=true")
 package org.skep.rules;

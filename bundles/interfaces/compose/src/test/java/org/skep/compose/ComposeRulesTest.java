@@ -19,7 +19,7 @@ import org.skep.protocol.PortConfig;
 import org.skep.protocol.RestartPolicy.RestartCondition;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.ServiceSpec;
-import org.skep.protocol.placement.HostPortRanges;
+import org.skep.rules.placement.HostPortRanges;
 import org.skep.template.Template;
 
 /** Single rules of Docker Compose. The expected values of env files, variables and commands are those of Compose 5.5. */

@@ -9,8 +9,8 @@ import org.skep.api.util.Sha256;
 import org.skep.control.Control;
 import org.skep.control.access.Principal;
 import org.skep.http.Exchange;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Service;
+import org.skep.rules.CheckedUpdates;
 
 /**
  * Identifies the stored revisions of the service or stack that an action changes. The text of a preview is not

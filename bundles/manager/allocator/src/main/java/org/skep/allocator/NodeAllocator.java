@@ -7,7 +7,7 @@ import java.util.Set;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.Node;
-import org.skep.protocol.placement.StockEngine;
+import org.skep.rules.StockEngine;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 

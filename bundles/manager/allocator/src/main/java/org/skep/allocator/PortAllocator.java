@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.skep.protocol.PortConfig.Protocol;
 import org.skep.protocol.Service;
-import org.skep.protocol.placement.PublishedPorts;
-import org.skep.protocol.placement.PublishedPorts.Port;
+import org.skep.rules.placement.PublishedPorts;
+import org.skep.rules.placement.PublishedPorts.Port;
 
 /** Tracks the published ports of services, in ingress and host mode, and allocates dynamic ports round-robin. */
 final class PortAllocator {

@@ -14,9 +14,9 @@ import org.skep.protocol.Network;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.PortConfig.PublishMode;
 import org.skep.protocol.Service;
-import org.skep.protocol.placement.PublishedPorts;
-import org.skep.protocol.placement.PublishedPorts.Port;
 import org.skep.rules.SpecsInUse;
+import org.skep.rules.placement.PublishedPorts;
+import org.skep.rules.placement.PublishedPorts.Port;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 

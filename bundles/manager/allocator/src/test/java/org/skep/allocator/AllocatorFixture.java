@@ -35,7 +35,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
-import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.rules.ConstraintRejection;
 import org.skep.store.Kind;
 import org.skep.store.View;
 import org.skep.store.testing.ManualLoops;

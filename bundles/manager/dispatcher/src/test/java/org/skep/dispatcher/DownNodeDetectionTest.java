@@ -14,7 +14,7 @@ import org.skep.protocol.Cluster;
 import org.skep.protocol.NodeStatus.State;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
-import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.rules.ConstraintRejection;
 import org.skep.store.Consensus.Member;
 
 /** Tests which nodes are marked down, and when. */

@@ -17,7 +17,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateTaskStatusRequest.TaskStatusUpdate;
-import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.rules.ConstraintRejection;
 
 /** Tests the task statuses that nodes report. */
 class TaskStatusReportTest extends LocalSessionFixture {

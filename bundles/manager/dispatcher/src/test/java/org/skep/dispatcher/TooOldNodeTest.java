@@ -7,8 +7,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.NodeStatus;
-import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.upgrade.PreviousRelease;
+import org.skep.rules.NodeRules;
 
 class TooOldNodeTest extends LocalSessionFixture {
 

@@ -35,7 +35,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.Version;
-import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.rules.ConstraintRejection;
 import org.skep.store.Kind;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;

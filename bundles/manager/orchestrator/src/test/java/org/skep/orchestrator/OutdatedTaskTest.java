@@ -23,7 +23,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.Version;
-import org.skep.protocol.placement.Outdated;
+import org.skep.rules.Outdated;
 
 /** Tests which spec changes make tasks outdated. */
 class OutdatedTaskTest {

@@ -44,7 +44,7 @@ final class PendingGroup {
         return groupKey;
     }
 
-    /** @throws org.skep.protocol.placement.InvalidConstraintException if a constraint is invalid */
+    /** @throws org.skep.rules.InvalidConstraintException if a constraint is invalid */
     TaskRequirements requirements(View view) {
         if (requirements == null) {
             requirements = TaskRequirements.of(first(), view);

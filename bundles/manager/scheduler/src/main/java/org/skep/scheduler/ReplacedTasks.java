@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import org.skep.protocol.Task;
-import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.rules.ConstraintRejection;
 import org.skep.rules.placement.PlacementNode;
 import org.skep.rules.placement.TaskRequirements;
 import org.skep.scheduler.index.NodeIndex;

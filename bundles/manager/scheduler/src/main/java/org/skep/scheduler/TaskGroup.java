@@ -2,7 +2,7 @@ package org.skep.scheduler;
 
 import com.google.protobuf.Message;
 import org.skep.protocol.Task;
-import org.skep.protocol.placement.HostPortRanges;
+import org.skep.rules.placement.HostPortRanges;
 import org.skep.rules.placement.SpecKey;
 
 /**

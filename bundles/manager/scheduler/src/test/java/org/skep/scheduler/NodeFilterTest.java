@@ -28,7 +28,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Version;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
-import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.rules.ConstraintRejection;
 import org.skep.store.Kind;
 
 class NodeFilterTest extends SchedulerFixture {

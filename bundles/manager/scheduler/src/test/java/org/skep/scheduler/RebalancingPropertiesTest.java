@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
-import org.skep.protocol.placement.Rebalancer.Move;
+import org.skep.rules.placement.Rebalancer.Move;
 import org.skep.scheduler.rebalance.PlacementSimulation;
 import org.skep.scheduler.rebalance.RebalancePlanner;
 import org.skep.scheduler.strategy.StrategyRegistry;

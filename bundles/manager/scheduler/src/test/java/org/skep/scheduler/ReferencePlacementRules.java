@@ -8,10 +8,10 @@ import org.skep.protocol.Node;
 import org.skep.protocol.Resources;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.placement.Constraint;
-import org.skep.protocol.placement.PublishedPorts;
-import org.skep.protocol.placement.PublishedPorts.HostPort;
+import org.skep.rules.Constraint;
 import org.skep.rules.placement.PlacementNode;
+import org.skep.rules.placement.PublishedPorts;
+import org.skep.rules.placement.PublishedPorts.HostPort;
 import org.skep.store.View;
 
 /** A simple, slow reference implementation of the placement rules, computed directly from the store. */

@@ -27,7 +27,6 @@ import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSpec;
-import org.skep.protocol.VolumeSummary;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeBackupStatus;
@@ -37,6 +36,7 @@ import org.skep.protocol.volume.VolumeLock;
 import org.skep.protocol.volume.VolumeMove;
 import org.skep.rules.volume.MountKind;
 import org.skep.rules.volume.Sources;
+import org.skep.rules.volume.VolumeSummary;
 import org.skep.scheduler.volume.DrainMoves;
 import org.skep.store.Kind;
 

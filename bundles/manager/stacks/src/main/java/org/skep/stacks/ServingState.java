@@ -10,8 +10,8 @@ import org.skep.control.server.service.RouteLabelMerge;
 import org.skep.control.status.ServiceState;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
-import org.skep.protocol.placement.PublishedPorts;
 import org.skep.rules.SpecsInUse;
+import org.skep.rules.placement.PublishedPorts;
 import org.skep.stacks.StackObjects.Key;
 import org.skep.store.View;
 

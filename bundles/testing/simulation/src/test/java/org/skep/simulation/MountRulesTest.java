@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.control.server.volume.UnusedDataCheck;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.rules.ConstraintRejection;
 import org.skep.simulation.manager.Clients;
 
 /** Fixed examples of the rules that {@link MountRun} checks, with their messages. The stack starts on host1. */

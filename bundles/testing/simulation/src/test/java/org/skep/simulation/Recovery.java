@@ -9,7 +9,7 @@ import org.skep.protocol.NodeSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
-import org.skep.protocol.placement.SlotHealthRules;
+import org.skep.rules.SlotHealthRules;
 import org.skep.rules.volume.VolumeUse;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Host;

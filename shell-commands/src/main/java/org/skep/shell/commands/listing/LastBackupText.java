@@ -3,8 +3,8 @@ package org.skep.shell.commands.listing;
 import java.time.Instant;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeBackupSummary;
 import org.skep.protocol.value.HumanDurations;
+import org.skep.rules.volume.VolumeBackupSummary;
 
 /** Describes the last backup of a volume, for a table. */
 public final class LastBackupText {

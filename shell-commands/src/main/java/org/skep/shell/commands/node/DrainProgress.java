@@ -23,9 +23,9 @@ import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.placement.NodeRules;
-import org.skep.protocol.placement.SlotHealth;
 import org.skep.protocol.value.GoDuration;
+import org.skep.rules.NodeRules;
+import org.skep.rules.SlotHealth;
 
 /** Waits until the tasks and volumes of a drained node have moved and the replacements run, and shows the progress. */
 record DrainProgress(Control control, InstantSource clock, Session session) {

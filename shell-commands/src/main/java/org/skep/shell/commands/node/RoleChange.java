@@ -18,9 +18,9 @@ import org.skep.control.ManagerSummary;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
-import org.skep.protocol.NodeRoles;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.RaftMemberStatus.Reachability;
+import org.skep.rules.NodeRoles;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

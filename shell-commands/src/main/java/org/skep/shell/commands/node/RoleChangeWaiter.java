@@ -9,9 +9,9 @@ import org.skep.command.support.progress.WaitLoop;
 import org.skep.control.Control;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
-import org.skep.protocol.NodeRoles;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.value.GoDuration;
+import org.skep.rules.NodeRoles;
 
 /** Waits for one promotion or demotion, and prints its progress. */
 final class RoleChangeWaiter {

@@ -7,7 +7,7 @@ import org.skep.daemon.SwarmBundles.Drivers;
 import org.skep.protocol.Node;
 import org.skep.protocol.plugin.HostPlugin;
 import org.skep.protocol.plugin.SwarmPlugin;
-import org.skep.protocol.value.DriverUsage;
+import org.skep.rules.DriverUsage;
 
 /** Finds the services that use the drivers of a plug-in. */
 public record DriverUsers(Control control) {

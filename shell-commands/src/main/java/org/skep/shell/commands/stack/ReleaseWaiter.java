@@ -16,10 +16,10 @@ import org.skep.command.support.progress.StackConvergence;
 import org.skep.command.support.progress.WaitLoop;
 import org.skep.command.support.stack.StackChanges;
 import org.skep.control.Control;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.control.StackRevision;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.stack.StackChange;
+import org.skep.rules.CheckedUpdates;
 
 /**
  * Waits for the release that a deploy or a rollback has begun. The state of the services does not show whether the

@@ -26,7 +26,7 @@ import org.skep.control.access.Permission;
 import org.skep.protocol.Node;
 import org.skep.protocol.upgrade.Release;
 import org.skep.protocol.upgrade.Upgrade;
-import org.skep.protocol.upgrade.UpgradeOrder;
+import org.skep.rules.UpgradeOrder;
 import org.skep.shell.commands.swarm.NodeUpgradeStatus.State;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -15,8 +15,8 @@ import org.skep.command.support.feature.RetentionOptions;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.volume.BackupPolicyValidator;
 import org.skep.control.server.volume.BackupTargets;
-import org.skep.protocol.DeletionRules;
 import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.rules.volume.DeletionRules;
 
 /** The schedule and the retention of a job. */
 record JobSchedule(Swarm swarm, ManagerStore store, BackupJob job) {

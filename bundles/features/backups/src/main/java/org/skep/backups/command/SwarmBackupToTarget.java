@@ -22,10 +22,10 @@ import org.skep.command.support.feature.TargetBackupOptions;
 import org.skep.command.support.feature.TargetBackups;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.volume.BackupTargets;
-import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Times;
 import org.skep.protocol.volume.Consistency;
 import org.skep.protocol.volume.VolumeSnapshot;
+import org.skep.rules.volume.DeletionRules;
 
 /** {@code swarm backup --target}, and the code of {@code backup status} and {@code backup ls}. */
 @Component(service = {TargetBackups.class, SwarmBackupToTarget.class})

@@ -33,10 +33,10 @@ import org.skep.command.support.feature.TargetAccessOptions;
 import org.skep.command.support.feature.TargetRestoreOptions;
 import org.skep.command.support.feature.TargetRestores;
 import org.skep.control.server.ManagerStore;
-import org.skep.protocol.DeletionRules;
 import org.skep.protocol.value.DecimalSize;
 import org.skep.protocol.volume.BackupTarget;
 import org.skep.protocol.volume.StoredBackupTarget;
+import org.skep.rules.volume.DeletionRules;
 import org.skep.stacks.StackMembers;
 import org.skep.volumes.restic.TargetSyntax;
 

@@ -24,7 +24,6 @@ import org.skep.control.Control;
 import org.skep.control.access.Principal;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.control.server.volume.RetentionGuard;
-import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.SnapshotSelection;
@@ -33,6 +32,7 @@ import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.protocol.volume.VolumeSnapshotList;
 import org.skep.protocol.volume.VolumeSnapshotRequest;
+import org.skep.rules.volume.DeletionRules;
 import org.skep.store.View;
 
 /** Looks up the recorded backups in their repositories. */

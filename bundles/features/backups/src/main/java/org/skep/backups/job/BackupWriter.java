@@ -28,7 +28,6 @@ import org.skep.backups.state.SavedState;
 import org.skep.backups.state.SavedVolume;
 import org.skep.control.server.volume.RetentionGuard;
 import org.skep.images.ImageBackups;
-import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Names;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
@@ -40,6 +39,7 @@ import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.rules.volume.BackupGroups;
+import org.skep.rules.volume.DeletionRules;
 import org.skep.store.inventory.Inventory;
 
 /**

@@ -32,7 +32,7 @@ import org.skep.control.access.Principal;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.images.ImageBackups;
-import org.skep.protocol.BackupRetries;
+import org.skep.rules.volume.BackupRetries;
 import org.skep.shell.feature.Features;
 import org.skep.store.View;
 import org.slf4j.Logger;

@@ -15,7 +15,6 @@ import org.skep.control.LeaderStub;
 import org.skep.protocol.Names;
 import org.skep.protocol.RecoveryPoints;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeBackupSummary;
 import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.ForgetSnapshotsRequest;
 import org.skep.protocol.volume.RecoveryPoint;
@@ -25,6 +24,7 @@ import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRequest;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeSnapshotRequest;
+import org.skep.rules.volume.VolumeBackupSummary;
 import org.skep.rules.volume.VolumeLease;
 import org.skep.store.View;
 

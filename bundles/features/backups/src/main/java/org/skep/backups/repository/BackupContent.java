@@ -11,13 +11,13 @@ import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.DatabaseWarning;
 import org.skep.backups.state.SavedState;
 import org.skep.backups.state.SavedVolume;
-import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Volume;
 import org.skep.protocol.extension.PluginResource;
 import org.skep.protocol.extension.PluginResources;
 import org.skep.protocol.extension.PluginValues;
 import org.skep.protocol.store.ChangeAction;
 import org.skep.protocol.store.ObjectChange;
+import org.skep.rules.volume.DeletionRules;
 import org.skep.store.View;
 
 /**

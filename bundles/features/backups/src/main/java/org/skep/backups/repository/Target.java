@@ -22,11 +22,11 @@ import org.skep.backup.file.BackupFile;
 import org.skep.backup.file.Passphrase;
 import org.skep.backups.state.Retention;
 import org.skep.backups.state.SavedVolume;
-import org.skep.protocol.DeletionRules;
 import org.skep.protocol.volume.Consistency;
 import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.protocol.volume.VolumeSnapshot;
+import org.skep.rules.volume.DeletionRules;
 import org.skep.volumes.restic.ResticRepository;
 import org.skep.volumes.restic.TargetPassword;
 

@@ -6,7 +6,7 @@ import org.skep.control.Stacks;
 import org.skep.protocol.Node;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
-import org.skep.protocol.placement.Constraint;
+import org.skep.rules.Constraint;
 import org.skep.store.View;
 
 /** Replaces constraints on the IDs of the old nodes, which no new node can meet, with constraints on host names. */

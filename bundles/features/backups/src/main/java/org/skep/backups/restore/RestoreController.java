@@ -22,7 +22,6 @@ import org.skep.backups.state.Restore;
 import org.skep.control.Control;
 import org.skep.control.access.Principal;
 import org.skep.control.server.ManagerStore;
-import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
@@ -30,6 +29,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.volume.PendingRestore;
 import org.skep.protocol.volume.SwarmRestoreMode;
 import org.skep.protocol.volume.VolumeSnapshotRequest;
+import org.skep.rules.volume.DeletionRules;
 import org.skep.store.View;
 
 /** Restores the volumes that wait for a snapshot. All progress is in the volumes, so any leader can continue. */

@@ -10,10 +10,10 @@ import org.skep.backups.repository.BackupContent;
 import org.skep.backups.repository.Target;
 import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.Retention;
-import org.skep.protocol.DeletionRules;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.volume.VolumeSnapshot;
+import org.skep.rules.volume.DeletionRules;
 import org.skep.store.inventory.Inventory;
 
 /**

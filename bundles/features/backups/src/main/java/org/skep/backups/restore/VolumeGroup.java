@@ -11,9 +11,9 @@ import org.skep.backups.coverage.DataInventory;
 import org.skep.protocol.Node;
 import org.skep.protocol.Service;
 import org.skep.protocol.TaskSpec;
-import org.skep.protocol.placement.Constraint;
-import org.skep.protocol.placement.Platforms;
+import org.skep.rules.Constraint;
 import org.skep.rules.SpecsInUse;
+import org.skep.rules.placement.Platforms;
 import org.skep.store.View;
 
 /** Volumes that must be restored on one node, because they were on one host and a service mounts them together. */

@@ -19,10 +19,10 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.placement.NodeRules;
-import org.skep.protocol.placement.PublishedPorts;
 import org.skep.protocol.value.DecimalSize;
 import org.skep.protocol.volume.VolumeLocation;
+import org.skep.rules.NodeRules;
+import org.skep.rules.placement.PublishedPorts;
 import org.skep.rules.volume.VolumeUse;
 import org.skep.store.View;
 

@@ -12,7 +12,7 @@ import org.skep.control.Stacks;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Service;
-import org.skep.protocol.placement.Constraint;
+import org.skep.rules.Constraint;
 
 /**
  * Divides the services of a stack into those of this node's project, and all others. A project's name is often only the

@@ -11,11 +11,11 @@ import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.VolumeBackupStepResult;
 import org.skep.protocol.volume.VolumeLocation;
+import org.skep.rules.StockEngine;
 import org.skep.rules.volume.DrainRules;
 import org.skep.store.View;
 

@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.skep.api.SkepException;
-import org.skep.protocol.BackupRetries;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeBackupSummary;
 import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeBackupStatus;
+import org.skep.rules.volume.BackupRetries;
+import org.skep.rules.volume.VolumeBackupSummary;
 import org.skep.store.Store;
 
 /** Reads and changes the backups and restores that a volume records. */

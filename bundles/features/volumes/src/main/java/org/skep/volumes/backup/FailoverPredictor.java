@@ -14,9 +14,9 @@ import org.skep.control.server.volume.FailurePredictor;
 import org.skep.control.server.volume.SwarmBackupSchedules;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
-import org.skep.protocol.advice.RecoveryAdvice;
 import org.skep.protocol.volume.DataRow;
 import org.skep.protocol.volume.VolumeBackupRun;
+import org.skep.rules.volume.RecoveryAdvice;
 import org.skep.store.View;
 
 /** Shows in the data table what the policy {@code restore} would do now. */

@@ -7,7 +7,6 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.NodeCall;
 import org.skep.control.server.volume.VolumeMoveValidator;
-import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.RecoveryPoints;
@@ -21,6 +20,7 @@ import org.skep.protocol.volume.VolumeBackupStepResult;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeSnapshot;
+import org.skep.rules.volume.DeletionRules;
 import org.skep.rules.volume.VolumeLease;
 
 /** Restores, tests or deletes snapshots of one volume, as a user has requested. */

@@ -9,11 +9,11 @@ import org.skep.api.command.Session;
 import org.skep.api.command.TimeoutOption;
 import org.skep.command.support.progress.WaitLoop;
 import org.skep.control.Control;
-import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.VolumeBackupRun;
+import org.skep.rules.volume.DeletionRules;
 
 /** Waits for a backup or restore, and prints its steps. */
 record BackupRunWaiter(Control control, Session session, Volume volume) {

@@ -13,9 +13,9 @@ import org.skep.control.Control;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.VolumeSummary;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
+import org.skep.rules.volume.VolumeSummary;
 
 /** Waits for a move to end, and shows the progress. */
 record VolumeMoveProgress(Control control, Session session) {

@@ -18,7 +18,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
-import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Times;
 import org.skep.protocol.volume.Consistency;
 import org.skep.protocol.volume.SnapshotHold;
@@ -26,6 +25,7 @@ import org.skep.protocol.volume.SnapshotRetention;
 import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.protocol.volume.VolumeBackupStepResult;
 import org.skep.protocol.volume.VolumeSnapshot;
+import org.skep.rules.volume.DeletionRules;
 
 /** The restic repository of one volume, or of the swarm's state. Works with restic 0.14 and later. */
 public final class ResticRepository {

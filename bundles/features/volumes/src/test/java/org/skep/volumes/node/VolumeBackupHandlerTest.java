@@ -23,7 +23,6 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ProcessTree;
 import org.skep.api.testing.Requires;
-import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.Consistency;
@@ -31,6 +30,7 @@ import org.skep.protocol.volume.VolumeBackupStep;
 import org.skep.protocol.volume.VolumeBackupStep.Action;
 import org.skep.protocol.volume.VolumeBackupStepResult;
 import org.skep.protocol.volume.VolumeSnapshot;
+import org.skep.rules.volume.DeletionRules;
 
 /** Tests the node's side of backups and restores. */
 class VolumeBackupHandlerTest {

@@ -5,17 +5,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.skep.protocol.CheckedUpdates;
+import org.skep.protocol.BindMounts;
 import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.advice.RecoveryAdvice;
-import org.skep.protocol.placement.BindMounts;
 import org.skep.protocol.value.ShellWords;
 import org.skep.protocol.volume.DataRow;
 import org.skep.protocol.volume.DataRowOrBuilder;
 import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.rules.CheckedUpdates;
 import org.skep.rules.volume.MountKind;
+import org.skep.rules.volume.RecoveryAdvice;
 import org.skep.rules.volume.Source;
 
 /** The remedies of the rows of the {@link DataTable}. */

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
-import org.skep.protocol.placement.NodeRules;
+import org.skep.rules.NodeRules;
 import org.skep.rules.volume.DrainRules;
 import org.skep.store.View;
 

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.Times;
-import org.skep.protocol.placement.SlotHealth;
+import org.skep.rules.SlotHealth;
 import org.skep.rules.volume.DrainRules;
 import org.skep.rules.volume.VolumeUse;
 import org.skep.store.View;

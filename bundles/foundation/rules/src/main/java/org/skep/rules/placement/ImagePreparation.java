@@ -19,10 +19,10 @@ import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
-import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.value.GoDuration;
 import org.skep.rules.RegistryAuthInjector;
+import org.skep.rules.StockEngine;
 import org.skep.rules.volume.VolumeUse;
 import org.skep.store.View;
 

@@ -13,7 +13,6 @@ import org.skep.api.SkepException;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.session.NodeRequestBroker;
@@ -22,6 +21,7 @@ import org.skep.protocol.volume.SourceDirectory;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeQuery;
 import org.skep.protocol.volume.VolumeReport;
+import org.skep.rules.StockEngine;
 
 /** One request to each of some nodes, for the host paths and volumes that the node has. */
 public final class MountSearch implements AutoCloseable {

@@ -6,10 +6,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.PluginDescription;
-import org.skep.protocol.placement.Constraint;
-import org.skep.protocol.placement.NodeRules;
-import org.skep.protocol.placement.Platforms;
-import org.skep.protocol.placement.StockEngine;
+import org.skep.rules.Constraint;
+import org.skep.rules.NodeRules;
+import org.skep.rules.StockEngine;
 import org.skep.rules.placement.NodeRequirements.Plugin;
 
 /** The checks that a node must pass to take a task. They run in this order, and the first rejection is reported. */

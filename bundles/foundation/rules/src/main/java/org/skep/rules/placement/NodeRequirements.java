@@ -14,8 +14,8 @@ import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.Placement;
 import org.skep.protocol.Platform;
 import org.skep.protocol.Task;
-import org.skep.protocol.placement.Constraint;
-import org.skep.protocol.placement.StockEngine;
+import org.skep.rules.Constraint;
+import org.skep.rules.StockEngine;
 import org.skep.rules.volume.ImageVolumeRecords;
 import org.skep.store.View;
 
@@ -53,7 +53,7 @@ public record NodeRequirements(
         }
     }
 
-    /** @throws org.skep.protocol.placement.InvalidConstraintException if a constraint is invalid */
+    /** @throws org.skep.rules.InvalidConstraintException if a constraint is invalid */
     static NodeRequirements of(Task task, View view) {
         Placement placement = task.getSpec().getPlacement();
         ContainerSpec container = task.getSpec().getContainer();

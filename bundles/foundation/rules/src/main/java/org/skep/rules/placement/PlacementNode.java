@@ -15,11 +15,9 @@ import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Resources;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.placement.ConstraintRejection;
-import org.skep.protocol.placement.GenericResources;
-import org.skep.protocol.placement.PublishedPorts;
-import org.skep.protocol.placement.PublishedPorts.HostPort;
-import org.skep.protocol.placement.PublishedPorts.Port;
+import org.skep.rules.ConstraintRejection;
+import org.skep.rules.placement.PublishedPorts.HostPort;
+import org.skep.rules.placement.PublishedPorts.Port;
 
 /**
  * A node and the resources that its tasks use. Updates are incremental, so the cost of an update does not depend on the

@@ -6,8 +6,7 @@ import org.skep.api.scheduling.PlacementStrategy;
 import org.skep.protocol.Placement;
 import org.skep.protocol.Resources;
 import org.skep.protocol.Task;
-import org.skep.protocol.placement.PublishedPorts;
-import org.skep.protocol.placement.PublishedPorts.HostPort;
+import org.skep.rules.placement.PublishedPorts.HostPort;
 import org.skep.store.View;
 
 /**
@@ -26,7 +25,7 @@ public record TaskRequirements(
         List<SpreadLabel> spreadLabels,
         String strategy) {
 
-    /** @throws org.skep.protocol.placement.InvalidConstraintException if a constraint is invalid */
+    /** @throws org.skep.rules.InvalidConstraintException if a constraint is invalid */
     public static TaskRequirements of(Task task, View view) {
         Placement placement = task.getSpec().getPlacement();
         return new TaskRequirements(

@@ -11,7 +11,7 @@ import org.skep.protocol.Node;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
-import org.skep.protocol.placement.NodeRules;
+import org.skep.rules.NodeRules;
 import org.skep.rules.SpecsInUse;
 import org.skep.rules.StartOrder;
 import org.skep.rules.placement.Verdict.Cause;

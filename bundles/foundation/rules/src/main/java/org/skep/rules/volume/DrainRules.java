@@ -15,12 +15,11 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.advice.RecoveryAdvice;
-import org.skep.protocol.placement.NodeRules;
-import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.rules.DisabledPlugins;
+import org.skep.rules.NodeRules;
+import org.skep.rules.SlotHealthRules;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 

@@ -21,11 +21,10 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.advice.RecoveryAdvice;
-import org.skep.protocol.placement.Constraint;
-import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.value.ShellWords;
 import org.skep.protocol.volume.VolumeLocation;
+import org.skep.rules.Constraint;
+import org.skep.rules.Outdated;
 import org.skep.store.View;
 
 /** Keeps the services that share a source on one node. The messages name no other service, which a user may not see. */

@@ -2,6 +2,7 @@ package org.skep.rules.volume;
 
 import java.util.List;
 import java.util.Optional;
+import org.skep.protocol.BindMounts;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Node;
@@ -11,7 +12,6 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.placement.BindMounts;
 import org.skep.protocol.volume.HostPathUse;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.Slots;

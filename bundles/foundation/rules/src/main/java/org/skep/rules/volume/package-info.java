@@ -1,4 +1,4 @@
-/** The rules for volume data that the scheduler, the orchestrator and the Control API share. */
+/** The rules for volume data that managers, commands and features share. */
 @Version("0.1.0")
 @Export(attribute = "x-internal:=true")
 package org.skep.rules.volume;

@@ -41,7 +41,7 @@ import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskSpec;
-import org.skep.protocol.placement.HostPortRanges;
+import org.skep.rules.placement.HostPortRanges;
 import org.skep.template.task.TaskTemplates;
 
 /** Collects the keys of one service and builds its spec. */

@@ -20,9 +20,9 @@ import org.skep.protocol.SpreadOver;
 import org.skep.protocol.UpdateConfig;
 import org.skep.protocol.UpdateConfig.FailureAction;
 import org.skep.protocol.UpdateConfig.UpdateOrder;
-import org.skep.protocol.placement.Constraint;
-import org.skep.protocol.placement.InvalidConstraintException;
 import org.skep.protocol.value.Ratio;
+import org.skep.rules.Constraint;
+import org.skep.rules.InvalidConstraintException;
 
 /** The keys of a service's {@code deploy} section. */
 final class DeployKeys {

@@ -11,11 +11,11 @@ import org.skep.compose.schema.SchemaKey;
 import org.skep.compose.schema.StringListParser;
 import org.skep.compose.schema.ValuePath;
 import org.skep.compose.tree.YamlNode;
-import org.skep.protocol.DeletionRules;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.SnapshotRetention;
 import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.rules.volume.DeletionRules;
 
 /** The keys of {@code x-skep} on a top-level volume. */
 final class VolumeExtensionKeys {

@@ -32,7 +32,6 @@ import org.skep.docker.api.http.EngineResponse;
 import org.skep.docker.api.testing.PartialStub;
 import org.skep.docker.api.testing.RecordingExchange;
 import org.skep.http.Exchange;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -45,6 +44,7 @@ import org.skep.protocol.control.Invitation;
 import org.skep.protocol.control.TaskCounts;
 import org.skep.protocol.control.TaskList;
 import org.skep.protocol.volume.DataRow;
+import org.skep.rules.CheckedUpdates;
 import org.skep.shell.budget.MemoryBudget;
 
 class DockerApiTest {

@@ -6,10 +6,10 @@ import java.util.Map;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSpec;
-import org.skep.protocol.VolumeSummary;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
+import org.skep.rules.volume.VolumeSummary;
 
 /** Converts volumes to and from Docker API JSON. */
 public final class VolumeTree {

@@ -18,7 +18,6 @@ import org.skep.control.status.DrainState;
 import org.skep.control.status.ServiceState;
 import org.skep.control.status.ServiceTasks;
 import org.skep.control.status.SlotStatus;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
@@ -30,7 +29,8 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Version;
 import org.skep.protocol.Volume;
 import org.skep.protocol.control.TaskCounts;
-import org.skep.protocol.placement.SlotHealth;
+import org.skep.rules.CheckedUpdates;
+import org.skep.rules.SlotHealth;
 
 /** Reads the objects of the swarm once, and converts them to the sections of a snapshot. */
 final class ObjectViews {

@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 import org.skep.control.Stacks;
 import org.skep.control.status.ReplicaSummary;
 import org.skep.control.status.ServiceState;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.Service;
@@ -16,6 +15,7 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateChecks;
 import org.skep.protocol.control.TaskCounts;
+import org.skep.rules.CheckedUpdates;
 
 /** Converts a service and its status to the dashboard's JSON form. */
 final class ServiceView {

@@ -5,9 +5,9 @@ import java.util.Map;
 import org.skep.control.Stacks;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeBackupSummary;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.VolumeSummary;
+import org.skep.rules.volume.VolumeBackupSummary;
+import org.skep.rules.volume.VolumeSummary;
 
 /** Converts a volume to the dashboard's JSON form. */
 final class VolumeView {

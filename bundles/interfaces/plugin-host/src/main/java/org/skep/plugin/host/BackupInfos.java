@@ -9,9 +9,9 @@ import org.skep.protocol.Annotations;
 import org.skep.protocol.Names;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeBackupSummary;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeBackupStatus;
+import org.skep.rules.volume.VolumeBackupSummary;
 
 /** Presents the backup status of volumes to plug-ins. */
 final class BackupInfos {

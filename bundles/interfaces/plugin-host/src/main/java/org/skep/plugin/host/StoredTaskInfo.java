@@ -12,7 +12,7 @@ import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
-import org.skep.protocol.placement.Outdated;
+import org.skep.rules.Outdated;
 import org.skep.store.View;
 
 /** Presents a task to plug-ins. */

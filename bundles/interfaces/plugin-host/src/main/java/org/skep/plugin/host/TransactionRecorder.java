@@ -13,7 +13,6 @@ import org.skep.api.swarm.ServiceOption;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.control.support.ControlErrors;
 import org.skep.control.support.ErrorValues;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Meta;
 import org.skep.protocol.Node;
 import org.skep.protocol.Service;
@@ -23,6 +22,7 @@ import org.skep.protocol.extension.PluginResources;
 import org.skep.protocol.extension.PluginTransaction;
 import org.skep.protocol.extension.PluginValues;
 import org.skep.protocol.extension.PluginWrite;
+import org.skep.rules.CheckedUpdates;
 import org.skep.store.View;
 
 /** Records the writes of a plug-in, and the versions of the objects that the writes depend on. Not thread-safe. */

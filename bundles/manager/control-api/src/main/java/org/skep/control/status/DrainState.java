@@ -21,10 +21,10 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.placement.ConstraintRejection;
-import org.skep.protocol.placement.SlotHealth;
-import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.protocol.volume.VolumeMove;
+import org.skep.rules.ConstraintRejection;
+import org.skep.rules.SlotHealth;
+import org.skep.rules.SlotHealthRules;
 
 /**
  * How far the drain of a node has come, for {@code node drain --wait} and for the dashboard.

@@ -9,9 +9,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Node;
-import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.Service;
@@ -19,9 +17,11 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
-import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.UpdateStatus;
+import org.skep.rules.CheckedUpdates;
+import org.skep.rules.OnDemandJobs;
 import org.skep.rules.SpecsInUse;
+import org.skep.rules.UpdateHolds;
 
 /**
  * Service status: how far a service has converged to its specification. The status depends only on the stored state and

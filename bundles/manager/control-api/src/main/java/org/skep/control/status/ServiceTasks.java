@@ -8,11 +8,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
-import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.control.TaskCounts;
+import org.skep.rules.OnDemandJobs;
 
 /** Counts the tasks of services for service lists. */
 public final class ServiceTasks {

@@ -9,8 +9,8 @@ import org.skep.protocol.Node;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.PortConfig.PublishMode;
 import org.skep.protocol.Service;
-import org.skep.protocol.placement.PublishedPorts;
-import org.skep.protocol.placement.PublishedPorts.Port;
+import org.skep.rules.placement.PublishedPorts;
+import org.skep.rules.placement.PublishedPorts.Port;
 
 /** Port conflicts: finds the routing mesh ports of a service that another program uses on some nodes. */
 public final class TakenPorts {

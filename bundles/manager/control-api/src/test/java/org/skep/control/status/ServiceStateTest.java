@@ -27,7 +27,7 @@ import org.skep.protocol.Times;
 import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.protocol.Version;
-import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.rules.ConstraintRejection;
 
 class ServiceStateTest {
 

@@ -13,7 +13,7 @@ import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Since;
-import org.skep.protocol.upgrade.UpgradeOrder;
+import org.skep.rules.UpgradeOrder;
 import org.skep.store.View;
 
 /** Rejects features that an older manager would ignore, while the swarm has such a manager or may roll back to one. */

@@ -51,7 +51,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.control.RelabelRequest;
 import org.skep.protocol.control.RemoveVolumeRequest;
-import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.rules.ConstraintRejection;
 
 class ObjectOperationsTest {
 

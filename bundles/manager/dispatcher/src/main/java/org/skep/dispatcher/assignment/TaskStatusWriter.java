@@ -13,7 +13,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateTaskStatusRequest.TaskStatusUpdate;
-import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.rules.ConstraintRejection;
 import org.skep.store.Store;
 import org.skep.store.Transaction;
 import org.skep.store.loop.Batches;

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
-import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.rules.ConstraintRejection;
 import org.skep.rules.IngressNetworks;
 import org.skep.store.Change;
 import org.skep.store.Kind;

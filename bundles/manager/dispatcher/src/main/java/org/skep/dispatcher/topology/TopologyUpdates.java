@@ -33,10 +33,10 @@ import org.skep.protocol.network.Attached;
 import org.skep.protocol.network.HostPeer;
 import org.skep.protocol.network.NamedService;
 import org.skep.protocol.network.NamedTask;
-import org.skep.protocol.placement.ConstraintRejection;
-import org.skep.protocol.placement.StaleStatus;
+import org.skep.rules.ConstraintRejection;
 import org.skep.rules.IngressNetworks;
 import org.skep.rules.SpecsInUse;
+import org.skep.rules.StaleStatus;
 import org.skep.store.View;
 import org.skep.template.task.TaskTemplates;
 

@@ -41,7 +41,7 @@ import org.skep.protocol.network.HostNetwork;
 import org.skep.protocol.network.HostPeer;
 import org.skep.protocol.network.NamedService;
 import org.skep.protocol.network.NamedTask;
-import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.rules.ConstraintRejection;
 import org.skep.store.Kind;
 
 /** Tests the overlay network topology that is sent to nodes. */

@@ -16,7 +16,6 @@ import org.skep.protocol.ClusterDefaults;
 import org.skep.protocol.Driver;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Ids;
-import org.skep.protocol.IngressNetwork;
 import org.skep.protocol.ManagerStatus;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
@@ -25,6 +24,7 @@ import org.skep.protocol.NodeDescription;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
+import org.skep.rules.IngressNetwork;
 
 /**
  * The objects of a new swarm: the cluster, the first node, the predefined networks and the ingress network.

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Node;
-import org.skep.protocol.upgrade.UpgradeOrder;
+import org.skep.rules.UpgradeOrder;
 import org.skep.rules.migration.StateMigration;
 import org.skep.store.Change;
 import org.skep.store.Store;

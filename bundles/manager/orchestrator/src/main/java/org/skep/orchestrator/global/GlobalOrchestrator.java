@@ -12,7 +12,7 @@ import org.skep.protocol.NodeSpec.Availability;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.placement.Outdated;
+import org.skep.rules.Outdated;
 import org.skep.rules.volume.DrainRules;
 import org.skep.store.View;
 

@@ -10,13 +10,13 @@ import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.SlotKey;
 import org.skep.orchestrator.restart.RestartSupervisor;
-import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.Version;
+import org.skep.rules.OnDemandJobs;
+import org.skep.rules.UpdateHolds;
 import org.skep.store.View;
 
 /**

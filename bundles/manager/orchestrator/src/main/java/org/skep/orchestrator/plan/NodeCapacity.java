@@ -6,7 +6,7 @@ import org.skep.protocol.GenericResource;
 import org.skep.protocol.Node;
 import org.skep.protocol.Resources;
 import org.skep.protocol.Task;
-import org.skep.protocol.placement.GenericResources;
+import org.skep.rules.placement.GenericResources;
 
 /** The remaining resources of a node, from which its tasks' reservations are subtracted in turn. */
 public final class NodeCapacity {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
-import org.skep.protocol.placement.Outdated;
+import org.skep.rules.Outdated;
 import org.skep.store.View;
 
 /** The tasks of one slot of a service, oldest first, excluding tasks marked for removal. */

@@ -5,16 +5,16 @@ import java.util.Optional;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Endpoint;
 import org.skep.protocol.Ids;
-import org.skep.protocol.OnDemandJobs;
-import org.skep.protocol.PreStartSpecs;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
-import org.skep.protocol.UpdateHolds;
+import org.skep.rules.OnDemandJobs;
+import org.skep.rules.PreStartSpecs;
 import org.skep.rules.SpecsInUse;
+import org.skep.rules.UpdateHolds;
 import org.skep.store.View;
 
 /** Creates tasks from a service's spec. */

@@ -9,7 +9,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
-import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.rules.ConstraintRejection;
 import org.skep.rules.volume.DrainRules;
 import org.skep.rules.volume.VolumeUse;
 import org.skep.store.View;

@@ -17,7 +17,7 @@ import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
-import org.skep.protocol.placement.NodeRules;
+import org.skep.rules.NodeRules;
 import org.skep.store.Change;
 import org.skep.store.Store;
 import org.skep.store.View;

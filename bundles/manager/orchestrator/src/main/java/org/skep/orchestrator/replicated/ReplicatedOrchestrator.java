@@ -14,10 +14,10 @@ import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.SlotKey;
 import org.skep.orchestrator.plan.TaskStates;
 import org.skep.orchestrator.restart.RestartSupervisor;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.rules.CheckedUpdates;
 import org.skep.store.View;
 
 /** Orchestrates replicated services. */

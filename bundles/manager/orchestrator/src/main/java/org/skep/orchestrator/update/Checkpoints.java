@@ -2,11 +2,11 @@ package org.skep.orchestrator.update;
 
 import java.time.Instant;
 import java.util.List;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Service;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateChecks;
 import org.skep.protocol.UpdateChecks.Stage;
+import org.skep.rules.CheckedUpdates;
 
 /** Stops an update before each step, and before its end, until the checks of plug-ins have passed. */
 final class Checkpoints {

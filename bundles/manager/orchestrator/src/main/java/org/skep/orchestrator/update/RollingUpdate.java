@@ -16,11 +16,11 @@ import org.skep.orchestrator.plan.SlotKey;
 import org.skep.orchestrator.plan.TaskStates;
 import org.skep.orchestrator.restart.DelayedStartReconciler;
 import org.skep.orchestrator.restart.RestartSupervisor;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.placement.Outdated;
+import org.skep.rules.CheckedUpdates;
+import org.skep.rules.Outdated;
 import org.skep.rules.placement.Replacement;
 import org.skep.rules.placement.UpdateReplacement;
 

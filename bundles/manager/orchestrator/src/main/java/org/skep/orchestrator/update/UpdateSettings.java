@@ -3,7 +3,6 @@ package org.skep.orchestrator.update;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
@@ -11,6 +10,7 @@ import org.skep.protocol.Times;
 import org.skep.protocol.UpdateConfig;
 import org.skep.protocol.UpdateConfig.FailureAction;
 import org.skep.protocol.UpdateConfig.UpdateOrder;
+import org.skep.rules.CheckedUpdates;
 
 /**
  * The effective settings of a rolling update or rollback.

@@ -4,9 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Set;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.PreStartSteps;
-import org.skep.protocol.RollbackTransition;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -15,6 +13,8 @@ import org.skep.protocol.Times;
 import org.skep.protocol.UpdateImage;
 import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.UpdateStatus.UpdateState;
+import org.skep.rules.CheckedUpdates;
+import org.skep.rules.RollbackTransition;
 import org.skep.rules.SpecsInUse;
 
 /**

@@ -11,7 +11,7 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Times;
 import org.skep.protocol.upgrade.Upgrade;
-import org.skep.protocol.upgrade.UpgradeOrder;
+import org.skep.rules.UpgradeOrder;
 import org.skep.store.Change;
 import org.skep.store.Consensus;
 import org.skep.store.Store;

@@ -15,8 +15,8 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateConfig.FailureAction;
-import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.UpdateStatus.UpdateState;
+import org.skep.rules.UpdateHolds;
 
 /** The fixture's nodes keep a step running until the test ends the step. */
 class PreStartReconcilerTest {

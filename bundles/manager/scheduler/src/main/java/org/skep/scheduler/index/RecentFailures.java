@@ -10,7 +10,7 @@ import java.util.Set;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
-import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.rules.ConstraintRejection;
 import org.skep.rules.placement.SpecKey;
 import org.skep.store.View;
 

@@ -18,7 +18,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.Version;
-import org.skep.protocol.placement.Rebalancer.Move;
+import org.skep.rules.placement.Rebalancer.Move;
 import org.skep.scheduler.SchedulerFixture;
 
 class RebalancePlannerTest extends SchedulerFixture {

@@ -14,10 +14,10 @@ import org.skep.protocol.Cluster;
 import org.skep.protocol.ClusterDefaults;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.FeatureLevel;
-import org.skep.protocol.IngressNetwork;
 import org.skep.protocol.Secret;
 import org.skep.protocol.Volume;
 import org.skep.protocol.access.UserRole;
+import org.skep.rules.IngressNetwork;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 

@@ -5,7 +5,6 @@ import java.util.Locale;
 import org.skep.backups.SampleServices;
 import org.skep.control.Stacks;
 import org.skep.protocol.Annotations;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Mount;
 import org.skep.protocol.SecretSpec;
@@ -13,6 +12,7 @@ import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.UpdateConfig;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.rules.CheckedUpdates;
 
 /** Converts the model's facts to the specifications of the stack {@code shop}. */
 final class ShopFiles {

@@ -16,11 +16,11 @@ import org.skep.api.runtime.AnonymousMount;
 import org.skep.api.runtime.ContainerLabels;
 import org.skep.api.runtime.ImageVolumeOptions;
 import org.skep.protocol.AnonymousVolume;
+import org.skep.protocol.BindMounts;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskStatus;
-import org.skep.protocol.placement.BindMounts;
 import org.skep.protocol.worker.ReplicaVolume;
 import org.skep.protocol.worker.WorkerTask;
 

@@ -36,7 +36,7 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.control.plugin.ServiceOptions;
-import org.skep.protocol.OnDemandJobs;
+import org.skep.rules.OnDemandJobs;
 import org.skep.shell.feature.Features;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -12,7 +12,7 @@ import org.skep.control.ServiceChanges.Follower;
 import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
-import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.rules.ConstraintRejection;
 
 /** Waits for the tasks of a service without replicas. Users then copy the data, and a task can write until it has exited. */
 record StoppingTasks(Control control, InstantSource clock, Session session) {

@@ -12,10 +12,10 @@ import org.skep.api.command.Session;
 import org.skep.command.support.field.SpecChanges;
 import org.skep.command.support.service.WaitOptions;
 import org.skep.control.Stacks;
-import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
+import org.skep.rules.OnDemandJobs;
 
 /** Formats the changes to the objects of a stack. */
 public final class StackChanges {

@@ -1,7 +1,7 @@
 package org.skep.command.support.value;
 
-import org.skep.protocol.placement.Constraint;
-import org.skep.protocol.placement.InvalidConstraintException;
+import org.skep.rules.Constraint;
+import org.skep.rules.InvalidConstraintException;
 
 /** Placement constraints: {@code KEY==VALUE} or {@code KEY!=VALUE}. */
 public final class ConstraintParser {

@@ -2,9 +2,9 @@ package org.skep.docker.api.swarm;
 
 import org.skep.control.Stacks;
 import org.skep.docker.json.JsonValue;
-import org.skep.protocol.ManagedReplicaCount;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.rules.ManagedReplicaCount;
 
 /**
  * Prevents {@code docker stack deploy} from resetting a replica count that a plug-in has chosen. That command sends an

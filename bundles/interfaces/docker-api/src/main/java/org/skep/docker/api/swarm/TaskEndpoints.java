@@ -16,7 +16,6 @@ import org.skep.docker.api.http.JsonCache;
 import org.skep.docker.api.http.ReadHandlers;
 import org.skep.docker.json.TaskTree;
 import org.skep.docker.json.Tree;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.ContainerStatus;
 import org.skep.protocol.Node;
 import org.skep.protocol.PreStartSteps;
@@ -24,7 +23,8 @@ import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.placement.Outdated;
+import org.skep.rules.CheckedUpdates;
+import org.skep.rules.Outdated;
 
 /** Handles {@code /tasks}. */
 public record TaskEndpoints(Control control, ReadHandlers reads, JsonCache<Task> jsonCache) {

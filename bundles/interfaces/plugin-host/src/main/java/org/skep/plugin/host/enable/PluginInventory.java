@@ -30,8 +30,8 @@ import org.skep.protocol.plugin.HostPlugin;
 import org.skep.protocol.plugin.PluginState;
 import org.skep.protocol.plugin.PluginState.State;
 import org.skep.protocol.plugin.SwarmPlugin;
-import org.skep.protocol.value.DriverUsage;
 import org.skep.rules.DisabledPlugins;
+import org.skep.rules.DriverUsage;
 import org.skep.store.View;
 
 /** Lists the built-in and the installed plug-ins, with their declarations and the uses that they report. */

@@ -15,8 +15,8 @@ import org.skep.protocol.PluginVersions;
 import org.skep.protocol.control.Content;
 import org.skep.protocol.plugin.HostPlugin;
 import org.skep.protocol.plugin.SwarmPlugin;
-import org.skep.protocol.value.DriverUsage;
 import org.skep.rules.DisabledPlugins;
+import org.skep.rules.DriverUsage;
 import org.skep.store.View;
 
 /** The swarm's plug-ins in the dashboard. The overview has only the plug-ins that have failed. */

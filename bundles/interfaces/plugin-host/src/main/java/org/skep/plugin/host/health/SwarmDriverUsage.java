@@ -7,7 +7,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.control.server.ManagerStore;
 import org.skep.daemon.DriverUsageSource;
 import org.skep.daemon.SwarmBundles.Drivers;
-import org.skep.protocol.value.DriverUsage;
+import org.skep.rules.DriverUsage;
 import org.skep.store.Store;
 
 /** On a manager, reports all services that use a driver, including services without tasks. */

@@ -19,8 +19,8 @@ import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.extension.PluginQuery;
 import org.skep.protocol.extension.PluginQueryResult;
 import org.skep.protocol.extension.PluginQueryResultList;
-import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.reach.ReachRequest;
+import org.skep.rules.StockEngine;
 import org.skep.store.View;
 
 /** On the leader, forwards the queries of plug-ins to nodes. */

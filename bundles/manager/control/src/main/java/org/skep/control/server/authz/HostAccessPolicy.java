@@ -26,7 +26,7 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.placement.Constraint;
+import org.skep.rules.Constraint;
 import org.skep.rules.SpecsInUse;
 import org.skep.rules.volume.VolumeUse;
 import org.skep.store.TableIndex;

@@ -13,13 +13,13 @@ import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.PluginVersions;
 import org.skep.protocol.Times;
-import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.plugin.HostPlugin;
 import org.skep.protocol.plugin.PluginUpdateStatus;
 import org.skep.protocol.plugin.PluginUpdateStatus.State;
 import org.skep.protocol.plugin.PluginVersion;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.protocol.upgrade.PreviousRelease;
+import org.skep.rules.StockEngine;
 
 /**
  * The steps of a plug-in's update: a trial on one node, and then all nodes. The earlier version remains the current

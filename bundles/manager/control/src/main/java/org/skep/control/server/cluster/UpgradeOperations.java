@@ -31,8 +31,8 @@ import org.skep.protocol.file.FileReference;
 import org.skep.protocol.upgrade.PreviousRelease;
 import org.skep.protocol.upgrade.Release;
 import org.skep.protocol.upgrade.Upgrade;
-import org.skep.protocol.upgrade.UpgradeOrder;
 import org.skep.rpc.Download;
+import org.skep.rules.UpgradeOrder;
 import org.skep.store.View;
 
 /** Stores release archives and serves the Control API call that starts an upgrade or a rollback. */

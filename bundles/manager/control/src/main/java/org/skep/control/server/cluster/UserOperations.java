@@ -37,10 +37,10 @@ import org.skep.protocol.access.UserChangeResult;
 import org.skep.protocol.access.UserCredential;
 import org.skep.protocol.access.UserLimits;
 import org.skep.protocol.control.ControlGrpc;
-import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.rules.Revisions;
+import org.skep.rules.StockEngine;
 import org.skep.store.View;
 
 /** Serves the Control API call that changes swarm users, and distributes the change to the nodes. */

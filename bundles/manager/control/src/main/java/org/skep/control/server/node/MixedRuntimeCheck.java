@@ -11,7 +11,7 @@ import org.skep.api.check.SwarmCheck;
 import org.skep.control.server.ManagerStore;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
-import org.skep.protocol.placement.Outdated;
+import org.skep.rules.Outdated;
 import org.skep.store.View;
 
 /** Finds the nodes that would run services for containers as host processes. */

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
-import org.skep.protocol.NodeRoles;
+import org.skep.rules.NodeRoles;
 import org.skep.store.Consensus;
 
 /**

@@ -4,10 +4,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.control.support.ErrorValues;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Mount;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.VolumeLocations;
+import org.skep.rules.CheckedUpdates;
 import org.skep.rules.volume.VolumeUse;
 import org.skep.store.View;
 

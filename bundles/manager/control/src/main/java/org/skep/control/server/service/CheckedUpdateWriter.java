@@ -3,12 +3,12 @@ package org.skep.control.server.service;
 import java.util.ArrayList;
 import java.util.List;
 import org.skep.api.SkepException;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.UpdateChecks;
 import org.skep.protocol.UpdateChecks.Stage;
+import org.skep.rules.CheckedUpdates;
 import org.skep.store.Transaction;
 
 /** Begins updates with canaries or checks, and records the decisions of plug-ins. The orchestrator does the rest. */

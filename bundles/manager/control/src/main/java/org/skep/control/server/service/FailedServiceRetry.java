@@ -8,7 +8,7 @@ import org.skep.control.status.ServiceState;
 import org.skep.protocol.Service;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.placement.Outdated;
+import org.skep.rules.Outdated;
 import org.skep.store.Transaction;
 
 /** Starts another attempt for a service that a deploy does not change. */

@@ -4,9 +4,9 @@ import java.time.Instant;
 import org.skep.api.SkepException;
 import org.skep.protocol.JobRun;
 import org.skep.protocol.Names;
-import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.Service;
 import org.skep.protocol.Times;
+import org.skep.rules.OnDemandJobs;
 import org.skep.store.Transaction;
 
 /** Starts and stops the runs of on-demand jobs. The orchestrator creates and stops the tasks of the runs. */

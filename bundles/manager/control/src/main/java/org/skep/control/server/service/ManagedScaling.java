@@ -2,11 +2,11 @@ package org.skep.control.server.service;
 
 import org.skep.api.SkepException;
 import org.skep.control.server.validation.ServiceValidator;
-import org.skep.protocol.ManagedReplicaCount;
 import org.skep.protocol.Names;
 import org.skep.protocol.ReplicatedService;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.rules.ManagedReplicaCount;
 import org.skep.rules.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;

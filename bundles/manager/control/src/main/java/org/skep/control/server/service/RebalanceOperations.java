@@ -16,8 +16,8 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.MoveList;
-import org.skep.protocol.placement.Rebalancer;
-import org.skep.protocol.placement.Rebalancer.Move;
+import org.skep.rules.placement.Rebalancer;
+import org.skep.rules.placement.Rebalancer.Move;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 

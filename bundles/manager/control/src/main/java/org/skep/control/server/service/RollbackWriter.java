@@ -3,16 +3,16 @@ package org.skep.control.server.service;
 import java.util.Optional;
 import java.util.Set;
 import org.skep.control.server.validation.ServiceValidator;
-import org.skep.protocol.CheckedUpdates;
-import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.UpdateChecks;
-import org.skep.protocol.UpdateHolds;
+import org.skep.rules.CheckedUpdates;
 import org.skep.rules.JobVersions;
+import org.skep.rules.OnDemandJobs;
 import org.skep.rules.StartOrder;
+import org.skep.rules.UpdateHolds;
 import org.skep.store.Transaction;
 
 /**

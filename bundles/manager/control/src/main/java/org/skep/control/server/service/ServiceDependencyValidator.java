@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.control.support.ControlErrors;
-import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.ServiceDependency.Condition;
 import org.skep.protocol.ServiceSpec;
 import org.skep.rules.Dependents;
+import org.skep.rules.OnDemandJobs;
 import org.skep.store.View;
 
 /** Checks that the dependencies of a service exist and do not form a cycle. */

@@ -13,7 +13,7 @@ import org.skep.protocol.PortConfig;
 import org.skep.protocol.PortConfig.PublishMode;
 import org.skep.protocol.Service;
 import org.skep.protocol.TaskPorts;
-import org.skep.protocol.placement.PublishedPorts;
+import org.skep.rules.placement.PublishedPorts;
 import org.skep.store.View;
 
 /** Describes the ports and networks on which a running service is reachable, for {@code service explain}. */

@@ -19,9 +19,9 @@ import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
-import org.skep.protocol.placement.PublishedPorts;
 import org.skep.rules.Dependents;
 import org.skep.rules.SpecsInUse;
+import org.skep.rules.placement.PublishedPorts;
 import org.skep.store.View;
 
 /** Resolves a service's references to other objects, and checks its ports against other services. */

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.skep.api.swarm.ServiceDefinition;
-import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.RestartPolicy;
 import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
+import org.skep.rules.OnDemandJobs;
 
 /** Presents a service specification to plug-ins. */
 public record SpecDefinition(ServiceSpec spec) implements ServiceDefinition {

@@ -14,7 +14,7 @@ import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.ServiceSpec;
-import org.skep.protocol.UpdateHolds;
+import org.skep.rules.UpdateHolds;
 import org.skep.store.Transaction;
 
 /**

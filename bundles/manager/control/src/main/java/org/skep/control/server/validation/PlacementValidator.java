@@ -8,8 +8,8 @@ import org.skep.api.SkepException;
 import org.skep.control.support.ErrorValues;
 import org.skep.protocol.Placement;
 import org.skep.protocol.PlacementPreference;
-import org.skep.protocol.placement.Constraint;
-import org.skep.protocol.placement.InvalidConstraintException;
+import org.skep.rules.Constraint;
+import org.skep.rules.InvalidConstraintException;
 
 /** Validates the placement constraints and preferences of a service. */
 final class PlacementValidator {

@@ -5,7 +5,7 @@ import org.skep.api.network.Cidr;
 import org.skep.control.support.ErrorValues;
 import org.skep.protocol.EndpointSpec;
 import org.skep.protocol.PortConfig;
-import org.skep.protocol.placement.PublishedPorts;
+import org.skep.rules.placement.PublishedPorts;
 
 /** Validates the published ports of one service. */
 final class PortValidator {

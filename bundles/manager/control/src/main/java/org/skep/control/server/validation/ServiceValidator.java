@@ -8,12 +8,12 @@ import org.skep.control.support.ErrorValues;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Driver;
-import org.skep.protocol.PreStartSpecs;
 import org.skep.protocol.PreStartStep;
 import org.skep.protocol.RestartPolicy;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.UpdateConfig;
+import org.skep.rules.PreStartSpecs;
 import org.skep.template.task.TaskTemplates;
 
 /** Validates a service specification without reading the cluster state. */

@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.control.schedule.CronSchedule;
-import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Names;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.SnapshotRetention;
 import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.rules.volume.DeletionRules;
 import org.skep.store.View;
 
 /** Validates the backup settings of a volume. */

@@ -13,7 +13,6 @@ import org.skep.control.access.Permission;
 import org.skep.control.access.UserRules;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.authz.CallAuthorization;
-import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.access.SwarmUser;
@@ -22,6 +21,7 @@ import org.skep.protocol.volume.BackupSettingUser;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRequest;
+import org.skep.rules.volume.DeletionRules;
 import org.skep.store.View;
 
 /** Changes the backup settings of volumes, and records the calling user for {@link BackupRights}. */

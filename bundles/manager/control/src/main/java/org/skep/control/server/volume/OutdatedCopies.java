@@ -5,10 +5,10 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeQuery;
+import org.skep.rules.StockEngine;
 import org.skep.store.Store;
 
 /**

@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.skep.protocol.Cluster;
-import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.AppliedRetention;
 import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRun;
+import org.skep.rules.volume.DeletionRules;
 import org.skep.store.View;
 
 /** Decides which snapshots a retention must not delete, because no admin has applied that retention to them. */

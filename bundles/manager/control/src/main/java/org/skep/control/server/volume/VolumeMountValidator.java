@@ -3,10 +3,10 @@ package org.skep.control.server.volume;
 import org.skep.api.SkepException;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.support.ErrorValues;
+import org.skep.protocol.BindMounts;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Mount;
 import org.skep.protocol.ServiceSpec;
-import org.skep.protocol.placement.BindMounts;
 import org.skep.store.View;
 
 /** Validates the driver and options of the named volumes that a service mounts. */

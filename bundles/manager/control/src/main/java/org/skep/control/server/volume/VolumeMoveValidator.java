@@ -11,10 +11,10 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.advice.RecoveryAdvice;
-import org.skep.protocol.placement.StockEngine;
+import org.skep.rules.StockEngine;
 import org.skep.rules.placement.ReplacementCheck;
 import org.skep.rules.placement.VolumeReplacement;
+import org.skep.rules.volume.RecoveryAdvice;
 import org.skep.rules.volume.VolumeUse;
 import org.skep.store.View;
 

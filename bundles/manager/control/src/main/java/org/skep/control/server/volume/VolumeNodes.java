@@ -14,7 +14,6 @@ import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.placement.StockEngine;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.session.NodeRequestBroker;
@@ -23,6 +22,7 @@ import org.skep.protocol.volume.SourceDirectory;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeQuery;
 import org.skep.protocol.volume.VolumeReport;
+import org.skep.rules.StockEngine;
 import org.skep.store.View;
 
 /**

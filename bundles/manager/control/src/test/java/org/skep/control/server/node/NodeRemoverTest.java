@@ -24,7 +24,7 @@ import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
-import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.rules.ConstraintRejection;
 
 class NodeRemoverTest {
 

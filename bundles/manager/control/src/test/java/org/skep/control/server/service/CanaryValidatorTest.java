@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.control.server.ManagerFixture;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Mount;
 import org.skep.protocol.ServiceSpec;
+import org.skep.rules.CheckedUpdates;
 import org.skep.store.View;
 
 class CanaryValidatorTest {

@@ -10,7 +10,7 @@ import org.skep.control.server.ManagerFixture;
 import org.skep.protocol.Relocation;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.placement.Rebalancer.Move;
+import org.skep.rules.placement.Rebalancer.Move;
 
 class RebalanceOperationsTest {
 

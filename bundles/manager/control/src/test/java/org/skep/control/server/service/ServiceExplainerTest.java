@@ -32,8 +32,8 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.Volume;
-import org.skep.protocol.advice.RecoveryAdvice;
 import org.skep.protocol.control.Explanation;
+import org.skep.rules.volume.RecoveryAdvice;
 
 class ServiceExplainerTest {
 

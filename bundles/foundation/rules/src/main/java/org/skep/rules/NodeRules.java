@@ -1,0 +1,28 @@
+package org.skep.rules;
+
+import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeSpec;
+import org.skep.protocol.NodeStatus;
+
+/** Decides whether a node can be given new tasks or volumes. */
+public final class NodeRules {
+
+    private NodeRules() {}
+
+    public static boolean takesNewTasks(Node node) {
+        return node.getStatus().getState() == NodeStatus.State.READY
+                && node.getSpec().getAvailability() == NodeSpec.Availability.ACTIVE
+                && isHealthy(node);
+    }
+
+    /** An older node gives each volume of an image a new anonymous volume, and does not report that volume. */
+    public static boolean knowsImageVolumes(Node node) {
+        return node.getDescription().getFeatureLevel() >= FeatureLevel.NESTED_VOLUMES;
+    }
+
+    /** Returns whether the node's runtime can start tasks. */
+    public static boolean isHealthy(Node node) {
+        return node.getDescription().getProblem().isEmpty();
+    }
+}
