@@ -2,42 +2,49 @@ package org.skep.orchestrator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Instant;
-import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.ContainerSpec;
-import org.skep.protocol.Meta;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeDescription;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
-import org.skep.protocol.Times;
 import org.skep.protocol.Version;
 import org.skep.rules.Outdated;
 
 /** Tests which spec changes make tasks outdated. */
 class OutdatedTaskTest {
 
-    private final OrchestratorFixture swarm = new OrchestratorFixture();
+    private final Map<String, Node> nodes = Map.of(
+            "n1",
+            Node.newBuilder()
+                    .setId("n1")
+                    .setDescription(NodeDescription.newBuilder().setHostname("n1"))
+                    .build());
     private final Service service = Service.newBuilder()
             .setId("web")
-            .setSpec(OrchestratorFixture.replicated("web", 1))
+            .setSpec(spec())
             .setSpecVersion(Version.newBuilder().setIndex(1))
             .build();
 
-    @BeforeEach
-    void addNode() {
-        swarm.node("n1");
+    private static ServiceSpec.Builder spec() {
+        ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+        spec.getAnnotationsBuilder().setName("web");
+        spec.getReplicatedBuilder().setReplicas(1);
+        spec.getTaskBuilder().getContainerBuilder().setImage("v1");
+        spec.getTaskBuilder().getRestartBuilder().getDelayBuilder().setSeconds(1);
+        return spec;
     }
 
     static Stream<Arguments> changes() {
@@ -131,7 +138,7 @@ class OutdatedTaskTest {
     }
 
     private boolean isOutdated(Task task, Service changed) {
-        return Outdated.test(task, changed, swarm.store.view().nodes()::get);
+        return Outdated.test(task, changed, id -> Optional.ofNullable(nodes.get(id)));
     }
 
     private Service changed(Consumer<ServiceSpec.Builder> change, long version) {
@@ -152,27 +159,6 @@ class OutdatedTaskTest {
                 .setSpec(service.getSpec().getTask())
                 .setSpecVersion(service.getSpecVersion())
                 .setStatus(TaskStatus.newBuilder().setState(state))
-                .build();
-    }
-
-    @Test
-    void sortsTasksByAgeWithActiveTasksLast() {
-        List<Task> tasks = Stream.of(
-                        aged("a", 30, TaskState.RUNNING),
-                        aged("b", 40, TaskState.SHUTDOWN),
-                        aged("c", 10, TaskState.RUNNING),
-                        aged("d", 20, TaskState.SHUTDOWN))
-                .sorted(TaskStates.OLDEST_FIRST)
-                .toList();
-
-        assertThat(tasks).extracting(Task::getId).containsExactly("d", "b", "c", "a");
-    }
-
-    private static Task aged(String id, long second, TaskState desired) {
-        return Task.newBuilder()
-                .setId(id)
-                .setMeta(Meta.newBuilder().setCreatedAt(Times.timestamp(Instant.ofEpochSecond(second))))
-                .setDesiredState(desired)
                 .build();
     }
 }

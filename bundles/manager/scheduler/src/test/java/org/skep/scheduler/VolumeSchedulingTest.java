@@ -14,7 +14,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Driver;
 import org.skep.protocol.FeatureLevel;
-import org.skep.protocol.Mount;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
@@ -34,8 +33,6 @@ import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeLock;
 import org.skep.protocol.volume.VolumeMove;
-import org.skep.rules.volume.MountKind;
-import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeSummary;
 import org.skep.scheduler.volume.DrainMoves;
 import org.skep.store.Kind;
@@ -506,18 +503,5 @@ class VolumeSchedulingTest extends SchedulerFixture {
 
         changeVolume("data", Volume.Builder::clearRestoredFor);
         assertThat(find(third).getNodeId()).isEqualTo("b");
-    }
-
-    @Test
-    void temporaryDriverHasNoData() {
-        String task = runOnPluginVolume(false);
-        Mount mount = find(task).getSpec().getContainer().getMounts(0);
-        assertThat(new Sources(store.view()).classify(find(task), mount)).isEqualTo(MountKind.SHARED);
-
-        change(
-                "a",
-                node -> node.setDescription(node.getDescription().toBuilder().addTemporaryDataDrivers("dir")));
-
-        assertThat(new Sources(store.view()).classify(find(task), mount)).isEqualTo(MountKind.NO_DATA);
     }
 }

@@ -8,20 +8,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Driver;
-import org.skep.protocol.HostNetworking;
-import org.skep.protocol.Network;
-import org.skep.protocol.NetworkAttachment;
-import org.skep.protocol.NetworkSpec;
-import org.skep.protocol.NodeDescription;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeSpec.Availability;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Placement;
-import org.skep.protocol.Platform;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.ResourceRequirements;
 import org.skep.protocol.Resources;
-import org.skep.protocol.SecretReference;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
@@ -31,7 +24,8 @@ import org.skep.protocol.VolumeSpec;
 import org.skep.rules.ConstraintRejection;
 import org.skep.store.Kind;
 
-class NodeFilterTest extends SchedulerFixture {
+/** Tests that the scheduler applies the filters, and applies them again when a node or its tasks change. */
+class PendingTaskTest extends SchedulerFixture {
 
     @ParameterizedTest
     @CsvSource({"PAUSE, READY", "DRAIN, READY", "ACTIVE, DOWN", "ACTIVE, UNKNOWN", "ACTIVE, DISCONNECTED"})
@@ -64,18 +58,6 @@ class NodeFilterTest extends SchedulerFixture {
                 "n1",
                 node -> node.setDescription(node.getDescription().toBuilder().clearProblem()));
         assertThat(status(id).getState()).isEqualTo(TaskState.ASSIGNED);
-    }
-
-    @Test
-    void listsRejectionReasonsByFrequency() {
-        node("n1", node -> node.setSpec(NodeSpec.newBuilder().setAvailability(Availability.DRAIN)));
-        node("n2");
-        node("n3");
-        String id = task("web", constrained("node.labels.zone==east"));
-
-        assertThat(status(id).getErr())
-                .isEqualTo("no suitable node (scheduling constraints not satisfied on 2 nodes;"
-                        + " 1 node not available for new tasks)");
     }
 
     @Test
@@ -116,14 +98,6 @@ class NodeFilterTest extends SchedulerFixture {
                         .setResources(ResourceRequirements.newBuilder()
                                 .setLimits(Resources.newBuilder().setNanoCpus(64_000_000_000L)))));
         assertThat(status(limited).getState()).isEqualTo(TaskState.ASSIGNED);
-    }
-
-    @Test
-    void countsMemoryReservations() {
-        node("n1", resources(4, 100));
-        tasks("web", 2, reserving(0, 60));
-
-        assertThat(on("n1", "web")).isEqualTo(1);
     }
 
     @Test
@@ -219,33 +193,6 @@ class NodeFilterTest extends SchedulerFixture {
                 .isEqualTo("no suitable node (max replicas per node limit exceeded on 1 node)");
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "linux, amd64, true",
-        "linux, x86_64, true",
-        "'', amd64, true",
-        "linux, '', true",
-        "'', '', true",
-        "linux, arm64, false",
-        "windows, amd64, false"
-    })
-    void requiresMatchingPlatform(String os, String architecture, boolean fits) {
-        node(
-                "n1",
-                node -> node.setDescription(node.getDescription().toBuilder()
-                        .setPlatform(Platform.newBuilder().setOs("linux").setArchitecture("x86_64"))));
-        String id = task(
-                "web",
-                task -> task.setSpec(TaskSpec.newBuilder()
-                        .setPlacement(Placement.newBuilder()
-                                .addPlatforms(Platform.newBuilder().setOs(os).setArchitecture(architecture)))));
-
-        assertThat(status(id).getState()).isEqualTo(fits ? TaskState.ASSIGNED : TaskState.PENDING);
-        if (!fits) {
-            assertThat(status(id).getErr()).isEqualTo("no suitable node (unsupported platform on 1 node)");
-        }
-    }
-
     @Test
     void waitsForVolumeDriver() {
         node("n1");
@@ -261,135 +208,5 @@ class NodeFilterTest extends SchedulerFixture {
 
         change("n1", node -> node.setDescription(plugin("Volume", "nfs")));
         assertThat(status(id).getState()).isEqualTo(TaskState.ASSIGNED);
-    }
-
-    @Test
-    void waitsForNetworkDriver() {
-        node("n1");
-        String id = task(
-                "web",
-                task -> task.addNetworks(NetworkAttachment.newBuilder()
-                        .setNetwork(Network.newBuilder()
-                                .setDriverState(Driver.newBuilder().setName("bridge")))));
-        assertThat(status(id).getErr()).isEqualTo("no suitable node (missing network driver bridge on 1 node)");
-
-        change(
-                "n1",
-                node -> node.setDescription(NodeDescription.newBuilder()
-                        .setNetworking(HostNetworking.newBuilder().setObstacle("nft is missing"))));
-        assertThat(status(id).getErr())
-                .isEqualTo("no suitable node (missing network driver bridge on 1 node: nft is missing)");
-
-        change("n1", node -> node.setDescription(plugin("Network", "bridge")));
-        assertThat(status(id).getState()).isEqualTo(TaskState.ASSIGNED);
-    }
-
-    @Test
-    void waitsForNodeThatSupportsEncryption() {
-        node("n1");
-        String id = task(
-                "web",
-                task -> task.addNetworks(NetworkAttachment.newBuilder()
-                        .setNetwork(Network.newBuilder()
-                                .setSpansSwarm(true)
-                                .setSpec(NetworkSpec.newBuilder()
-                                        .setDriverConfig(Driver.newBuilder().putOptions("encrypted", "")))
-                                .setDriverState(Driver.newBuilder().setName("overlay")))));
-        change("n1", node -> node.setDescription(plugin("Network", "overlay")));
-        assertThat(status(id).getErr()).isEqualTo("no suitable node (no WireGuard for encrypted networks on 1 node)");
-
-        change("n1", node -> {
-            node.getDescriptionBuilder().getNetworkingBuilder().setPublicKey("key");
-            return node;
-        });
-        assertThat(status(id).getState()).isEqualTo(TaskState.ASSIGNED);
-    }
-
-    @Test
-    void waitsForNodeThatSupportsSecrets() {
-        node("n1");
-        String id = task("web", task -> {
-            task.getSpecBuilder()
-                    .getContainerBuilder()
-                    .addSecrets(SecretReference.newBuilder().setSecretId("s1"));
-            return task;
-        });
-        assertThat(status(id).getErr())
-                .isEqualTo("no suitable node (secrets and configs not supported on 1 node: no tmpfs)");
-
-        change("n1", node -> {
-            node.getDescriptionBuilder().setGivesFiles(true);
-            return node;
-        });
-        assertThat(status(id).getState()).isEqualTo(TaskState.ASSIGNED);
-    }
-
-    @Test
-    void portsOnOneHostAddressConflictWithPortsOnAllAddresses() {
-        node("n1");
-        String id = task("web", loopback(8080));
-        assertThat(status(id).getState()).isEqualTo(TaskState.ASSIGNED);
-        assertThat(status(task("other", loopback(8081))).getState()).isEqualTo(TaskState.ASSIGNED);
-        assertThat(status(task("all", hostPort(8080, PortConfig.Protocol.TCP))).getErr())
-                .contains("host-mode port already in use");
-    }
-
-    @Test
-    void waitsForNodeThatSupportsStoredImages() {
-        node("n1");
-        change("n1", node -> {
-            node.getDescriptionBuilder().getEngineBuilder().clearPlugins().setEngineVersion("28.0.0");
-            return node;
-        });
-        String id = task("web", task -> {
-            task.getSpecBuilder().getContainerBuilder().setImage("skep.internal/app:1");
-            return task;
-        });
-        assertThat(status(id).getErr())
-                .isEqualTo("no suitable node (dockerd instead of skepd on 1 node: stored images require skepd)");
-
-        change("n1", node -> {
-            node.getDescriptionBuilder().getEngineBuilder().addPluginsBuilder().setType("Runtime");
-            return node;
-        });
-        assertThat(status(id).getState()).isEqualTo(TaskState.ASSIGNED);
-    }
-
-    private static UnaryOperator<Task.Builder> loopback(int port) {
-        return task -> {
-            Task.Builder published = hostPort(port, PortConfig.Protocol.TCP).apply(task);
-            published.getEndpointBuilder().getPortsBuilder(0).setHostIp("127.0.0.1");
-            return published;
-        };
-    }
-
-    @Test
-    void publishedPortsNeedNoNetworkDriver() {
-        node("n1");
-        String id = task(
-                "web",
-                task -> task.addNetworks(NetworkAttachment.newBuilder()
-                        .setNetwork(Network.newBuilder()
-                                .setSpec(NetworkSpec.newBuilder().setIngress(true))
-                                .setDriverState(Driver.newBuilder().setName("overlay")))));
-
-        assertThat(status(id).getState()).isEqualTo(TaskState.ASSIGNED);
-    }
-
-    @Test
-    void checksLogDriverOnlyIfNodeListsAny() {
-        node("n1");
-        UnaryOperator<Task.Builder> logging =
-                task -> task.setLogDriver(Driver.newBuilder().setName("syslog"));
-        assertThat(status(task("a", logging)).getState()).isEqualTo(TaskState.ASSIGNED);
-
-        change("n1", node -> node.setDescription(plugin("Log", "journald")));
-        assertThat(status(task("b", logging)).getErr())
-                .isEqualTo("no suitable node (missing log driver syslog on 1 node)");
-        assertThat(status(task(
-                                "c",
-                                task -> task.setLogDriver(Driver.newBuilder().setName("none"))))
-                        .getState())
-                .isEqualTo(TaskState.ASSIGNED);
     }
 }
