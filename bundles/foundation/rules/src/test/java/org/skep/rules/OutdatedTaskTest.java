@@ -1,4 +1,4 @@
-package org.skep.orchestrator;
+package org.skep.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,7 +21,6 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Version;
-import org.skep.rules.Outdated;
 
 /** Tests which spec changes make tasks outdated. */
 class OutdatedTaskTest {
