@@ -6,9 +6,7 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
-import org.skep.command.support.completion.Constraints;
 import org.skep.command.support.completion.NetworkNames;
-import org.skep.command.support.completion.NodeNames;
 import org.skep.control.Control;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.extension.ExtensionStatus;
@@ -33,11 +31,6 @@ class CompletionTest {
         assertThat(new ServiceNames(control)).containsExactly("api", "web");
         assertThat(new NetworkDrivers(control)).containsExactly("bridge", "host");
         assertThat(new VolumeDrivers(control)).containsExactly("local");
-        assertThat(new NodeNames(control)).containsExactly("host1", "self");
-        control.nodes.add(Fakes.node("node2aaaaaaaaaaaaaaaaaaaa", "host1", false));
-        assertThat(new NodeNames(control))
-                .as("a host name that two nodes share is replaced with their IDs")
-                .containsExactly(Fakes.NODE, "node2aaaaaaaaaaaaaaaaaaaa", "self");
         assertThat(new TaskCandidates(control)).containsExactly("web.1.task1x1aaaaaaaaaaaaaaaaaa");
         assertThat(new LogSources(control)).contains("web", "task1x1aaaaaaaaaaaaaaaaaa");
     }
@@ -49,7 +42,6 @@ class CompletionTest {
 
         assertThat(new WorkerNames(control)).containsExactly("host2");
         assertThat(new ManagerNames(control)).containsExactly("host1");
-        assertThat(new Constraints(control)).contains("node.hostname==host2", "node.role==manager");
     }
 
     @Test

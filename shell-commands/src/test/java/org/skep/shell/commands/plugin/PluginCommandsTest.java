@@ -9,6 +9,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.command.ShellCommand;
+import org.skep.control.server.cluster.PluginValidator;
 import org.skep.daemon.MavenRepository;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Network;
@@ -36,6 +37,7 @@ class PluginCommandsTest {
 
     @BeforeEach
     void setUp() {
+        control.pluginValidator = PluginValidator::check;
         control.nodes.add(Fakes.node());
         Node.Builder away = Fakes.node("node2aaaaaaaaaaaaaaaaaaaa", "host2", false).toBuilder();
         away.getStatusBuilder().setState(NodeStatus.State.DOWN);

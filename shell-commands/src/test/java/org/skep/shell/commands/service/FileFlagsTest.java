@@ -15,7 +15,7 @@ import org.skep.protocol.ServiceSpec;
 /** {@code --secret} and {@code --config}. */
 class FileFlagsTest {
 
-    private final ServiceFlagRunner lines = new ServiceFlagRunner();
+    private final FlagApplier lines = new FlagApplier();
 
     private static ConfigReference config(String id, String name, String target) {
         return ConfigReference.newBuilder()
@@ -26,7 +26,7 @@ class FileFlagsTest {
     }
 
     private static ServiceSpec with(ConfigReference... configs) {
-        return ServiceFlagRunner.with(
+        return FlagApplier.with(
                 spec -> spec.getTaskBuilder().getContainerBuilder().addAllConfigs(java.util.List.of(configs)));
     }
 

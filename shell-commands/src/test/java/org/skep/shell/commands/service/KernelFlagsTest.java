@@ -2,7 +2,7 @@ package org.skep.shell.commands.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.skep.shell.commands.service.ServiceFlagRunner.with;
+import static org.skep.shell.commands.service.FlagApplier.with;
 
 import com.google.protobuf.Int64Value;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.skep.protocol.value.Ulimits;
 /** Tests the flags for capabilities, kernel settings and resource limits. */
 class KernelFlagsTest {
 
-    private final ServiceFlagRunner lines = new ServiceFlagRunner();
+    private final FlagApplier lines = new FlagApplier();
 
     @Test
     void movesCapabilitiesBetweenLists() {

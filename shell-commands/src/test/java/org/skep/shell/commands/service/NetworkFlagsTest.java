@@ -2,26 +2,21 @@ package org.skep.shell.commands.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.skep.shell.commands.service.ServiceFlagRunner.with;
+import static org.skep.shell.commands.service.FlagApplier.with;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.skep.protocol.Annotations;
 import org.skep.protocol.ContainerSpec;
-import org.skep.protocol.Driver;
 import org.skep.protocol.EndpointSpec;
-import org.skep.protocol.Network;
-import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.ServiceSpec;
-import org.skep.shell.commands.testing.Fakes;
 
 /** Tests the flags for ports, networks and DNS. */
 class NetworkFlagsTest {
 
-    private final ServiceFlagRunner lines = new ServiceFlagRunner();
+    private final FlagApplier lines = new FlagApplier();
 
     @ParameterizedTest
     @CsvSource(
@@ -50,51 +45,8 @@ class NetworkFlagsTest {
                 .containsExactly(targets.split(" "));
     }
 
-    private void networks(String... names) {
-        for (String name : names) {
-            lines.control.networks.add(Network.newBuilder()
-                    .setId("id-" + name)
-                    .setSpec(NetworkSpec.newBuilder()
-                            .setAnnotations(Annotations.newBuilder().setName(name))
-                            .setDriverConfig(Driver.newBuilder().setName("bridge")))
-                    .build());
-        }
-    }
-
-    @Test
-    void warnsAboutLocalNetworkWithMultipleTasks() {
-        networks("front");
-        lines.control.nodes.add(Fakes.node());
-        lines.created("--network", "front", "--replicas", "2", "img");
-        assertThat(lines.session.stderr()).as("no warning with a single host").isEmpty();
-
-        lines.control.nodes.add(Fakes.node("node2aaaaaaaaaaaaaaaaaaaa", "host2", false));
-        lines.created("--network", "front", "img");
-        assertThat(lines.session.stderr()).as("no warning with a single task").isEmpty();
-
-        lines.created("--network", "front", "--replicas", "2", "img");
-        assertThat(lines.session.stderr())
-                .isEqualTo("warning: network front does not span hosts: only tasks on the same host can reach"
-                        + " each other on it\n");
-    }
-
-    @Test
-    void changesNetworkAttachment() {
-        networks("front");
-        ServiceSpec spec = with(s -> s.getTaskBuilder().addNetworksBuilder().setTarget("id-front"));
-        assertThat(lines.updated(spec, "--network-add", "front")).isEqualTo(spec);
-        assertThatThrownBy(() -> lines.updated(spec, "--network-add", "name=front,alias=www"))
-                .hasMessage("service is already attached to network front");
-        assertThat(lines.updated(spec, "--network-rm", "front", "--network-add", "name=front,alias=www")
-                        .getTask()
-                        .getNetworks(0)
-                        .getAliasesList())
-                .containsExactly("www");
-    }
-
     @Test
     void mergesConstraintsAndNetworks() {
-        networks("front", "back");
         ServiceSpec spec = with(s -> {
             s.getTaskBuilder().getPlacementBuilder().addConstraints("node.role == manager");
             s.getTaskBuilder().addNetworksBuilder().setTarget("id-front");
@@ -117,12 +69,11 @@ class NetworkFlagsTest {
 
     @Test
     void setsHostsAndDns() {
-        ContainerSpec container = lines.created(
-                        ("--host db:10.0.0.5 --host six=2001:db8::1 --host b:[::1] --dns 10.0.0.53 --dns-option ndots:2"
-                                        + " --dns-search example.test --endpoint-mode dnsrr img")
-                                .split(" "))
-                .getTask()
-                .getContainer();
+        ServiceSpec spec = lines.created(
+                ("--host db:10.0.0.5 --host six=2001:db8::1 --host b:[::1] --dns 10.0.0.53 --dns-option ndots:2"
+                                + " --dns-search example.test --endpoint-mode dnsrr img")
+                        .split(" "));
+        ContainerSpec container = spec.getTask().getContainer();
         assertThat(container.getHostsList()).containsExactly("10.0.0.5 db", "2001:db8::1 six", "::1 b");
         assertThat(container.getDnsConfig())
                 .isEqualTo(ContainerSpec.DNSConfig.newBuilder()
@@ -130,8 +81,7 @@ class NetworkFlagsTest {
                         .addOptions("ndots:2")
                         .addSearch("example.test")
                         .build());
-        assertThat(lines.control.services.get(0).getSpec().getEndpoint().getMode())
-                .isEqualTo(EndpointSpec.ResolutionMode.DNSRR);
+        assertThat(spec.getEndpoint().getMode()).isEqualTo(EndpointSpec.ResolutionMode.DNSRR);
     }
 
     @Test

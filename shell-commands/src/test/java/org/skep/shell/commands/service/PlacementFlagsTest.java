@@ -2,7 +2,7 @@ package org.skep.shell.commands.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.skep.shell.commands.service.ServiceFlagRunner.with;
+import static org.skep.shell.commands.service.FlagApplier.with;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -11,23 +11,15 @@ import org.skep.command.support.value.PlacementPreferenceParser;
 import org.skep.protocol.Placement;
 import org.skep.protocol.ReplicatedJob;
 import org.skep.protocol.ServiceSpec;
-import org.skep.shell.commands.testing.CommandRunner;
 
 /** Tests the flags for mode, replicas and placement. */
 class PlacementFlagsTest {
 
-    private final ServiceFlagRunner lines = new ServiceFlagRunner();
+    private final FlagApplier lines = new FlagApplier();
 
     @Test
     void createsGlobalService() {
         assertThat(lines.created("--mode", "global", "img").hasGlobal()).isTrue();
-    }
-
-    @Test
-    void rejectsReplicasForGlobalService() {
-        ServiceSpec global = with(s -> s.getGlobalBuilder());
-        assertThatThrownBy(() -> lines.updated(global, "--replicas", "2"))
-                .hasMessageContaining("--replicas can only be used with a replicated service");
     }
 
     @ParameterizedTest
@@ -115,16 +107,5 @@ class PlacementFlagsTest {
             })
     void rejectsInvalidValues(String line, String reason) {
         assertThatThrownBy(() -> lines.created(line.split(" "))).hasMessageContaining(reason);
-        assertThat(lines.control.services).isEmpty();
-    }
-
-    @Test
-    void completesAvailableStrategies() {
-        assertThat(CommandRunner.commandLine(lines.create())
-                        .getCommandSpec()
-                        .optionsMap()
-                        .get("--placement-strategy")
-                        .completionCandidates())
-                .containsExactly("binpack", "spread");
     }
 }

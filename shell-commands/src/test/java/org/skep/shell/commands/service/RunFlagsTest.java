@@ -2,7 +2,7 @@ package org.skep.shell.commands.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.skep.shell.commands.service.ServiceFlagRunner.with;
+import static org.skep.shell.commands.service.FlagApplier.with;
 
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,7 @@ import org.skep.shell.commands.testing.Fakes;
 /** Tests the flags for environment, labels, health checks, mounts and logging. */
 class RunFlagsTest {
 
-    private final ServiceFlagRunner lines = new ServiceFlagRunner();
+    private final FlagApplier lines = new FlagApplier();
 
     @ParameterizedTest
     @CsvSource(

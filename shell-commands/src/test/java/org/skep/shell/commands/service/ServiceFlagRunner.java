@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.skep.api.swarm.ServiceOption;
-import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.ServiceSpec;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
@@ -47,11 +46,6 @@ final class ServiceFlagRunner {
                 Stream.concat(Stream.of("-d", "web"), Arrays.stream(words)).toArray(String[]::new);
         CommandRunner.run(update(), session, line);
         return control.services.get(0).getSpec();
-    }
-
-    /** Like {@link #updated}, but takes the flags as one string and returns the container spec. */
-    ContainerSpec container(ServiceSpec before, String flags) {
-        return updated(before, flags.split(" ")).getTask().getContainer();
     }
 
     static ServiceSpec with(Consumer<ServiceSpec.Builder> edit) {

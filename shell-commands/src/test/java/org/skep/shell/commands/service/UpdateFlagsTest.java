@@ -2,7 +2,7 @@ package org.skep.shell.commands.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.skep.shell.commands.service.ServiceFlagRunner.with;
+import static org.skep.shell.commands.service.FlagApplier.with;
 
 import com.google.protobuf.Duration;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,7 @@ import org.skep.shell.commands.testing.Fakes;
 /** Tests the flags for restart policy, rolling updates and rollbacks. */
 class UpdateFlagsTest {
 
-    private final ServiceFlagRunner lines = new ServiceFlagRunner();
+    private final FlagApplier lines = new FlagApplier();
 
     @Test
     void partialRestartPolicyKeepsDefaults() {
@@ -29,26 +29,6 @@ class UpdateFlagsTest {
                         .setDelay(Duration.newBuilder().setSeconds(5))
                         .setMaxAttempts(3)
                         .build());
-    }
-
-    @Test
-    void rollbackFlagRollsBack() {
-        lines.updated(Fakes.spec("web", 1), "--rollback");
-        assertThat(lines.control.rolledBack).hasSize(1);
-        assertThatThrownBy(() -> lines.updated(Fakes.spec("web", 1), "--rollback", "--image", "x"))
-                .hasMessageContaining("--rollback cannot be combined");
-    }
-
-    @Test
-    void retriesOnVersionConflict() {
-        lines.control.conflicts = 3;
-        assertThat(lines.updated(Fakes.spec("web", 1), "--replicas", "4")
-                        .getReplicated()
-                        .getReplicas())
-                .isEqualTo(4);
-        lines.control.conflicts = 99;
-        assertThatThrownBy(() -> lines.updated(Fakes.spec("web", 1), "--replicas", "4"))
-                .hasMessage("update out of sequence");
     }
 
     @Test

@@ -20,7 +20,7 @@ public final class CommandRunner {
     private CommandRunner() {}
 
     /** Returns the command's picocli model. */
-    public static CommandLine commandLine(ShellCommand command) {
+    public static CommandLine commandLine(Object command) {
         CommandSpec spec = CommandSpec.forAnnotatedObject(command, new Factory());
         for (OptionSpec option : List.copyOf(spec.options())) {
             if (option.arity().max() == 0) {

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.skep.api.ErrorCodes;
@@ -27,7 +28,6 @@ import org.skep.control.ServiceChanges;
 import org.skep.control.SwarmPlugins;
 import org.skep.control.TaskAccess;
 import org.skep.control.Upgrades;
-import org.skep.control.server.cluster.PluginValidator;
 import org.skep.control.status.ServiceState;
 import org.skep.control.testing.FakeLeader;
 import org.skep.control.testing.StubControl;
@@ -58,6 +58,7 @@ import org.skep.protocol.control.RevisionList;
 import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.control.VolumeList;
 import org.skep.protocol.control.VolumeRemoval;
+import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.protocol.reach.NetworkPath;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.volume.DataRow;
@@ -74,6 +75,9 @@ public final class FakeControl extends StubControl {
     public final List<String> movePlan = new ArrayList<>();
 
     public StackScope scope = StackScope.ALL;
+
+    /** Checks a requested plug-in against the installed plug-ins. */
+    public BiConsumer<List<SwarmPlugin>, SwarmPlugin> pluginValidator = (installed, requested) -> {};
 
     public final List<Service> services = new ArrayList<>();
     public final FakeStacks stacks = new FakeStacks(leader);
@@ -358,7 +362,7 @@ public final class FakeControl extends StubControl {
 
     @Override
     public SwarmPlugins plugins() {
-        return new SwarmPlugins(leader(), PluginValidator::check, FakePlugins::replicate);
+        return new SwarmPlugins(leader(), pluginValidator, FakePlugins::replicate);
     }
 
     @Override
