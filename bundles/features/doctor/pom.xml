@@ -25,11 +25,6 @@
       <artifactId>org.skep.command.support</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.skep</groupId>
-      <artifactId>org.skep.shell.commands</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-compress</artifactId>
     </dependency>
@@ -40,7 +35,7 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
-      <artifactId>org.skep.shell.commands</artifactId>
+      <artifactId>org.skep.control.api</artifactId>
       <type>test-jar</type>
     </dependency>
     <dependency>

@@ -57,11 +57,6 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
-      <artifactId>org.skep.shell.commands</artifactId>
-      <type>test-jar</type>
-    </dependency>
-    <dependency>
-      <groupId>org.skep</groupId>
       <artifactId>org.skep.testkit</artifactId>
       <scope>test</scope>
     </dependency>

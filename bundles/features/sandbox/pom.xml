@@ -34,17 +34,12 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
-      <artifactId>org.skep.shell.commands</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.skep</groupId>
       <artifactId>org.skep.api</artifactId>
       <type>test-jar</type>
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
-      <artifactId>org.skep.shell.commands</artifactId>
+      <artifactId>org.skep.control.api</artifactId>
       <type>test-jar</type>
     </dependency>
   </dependencies>

@@ -24,6 +24,9 @@ import org.skep.api.runtime.ImagePusher;
 import org.skep.api.runtime.NodeImages;
 import org.skep.api.runtime.ResolvedImage;
 import org.skep.api.runtime.SwarmImageName;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
 import org.skep.protocol.Node;
 import org.skep.protocol.PreStartStep;
 import org.skep.protocol.ServiceSpec;
@@ -31,11 +34,8 @@ import org.skep.protocol.control.StackRevision;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.stack.StackChange;
 import org.skep.shell.commands.stack.StackDeploy;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeFeatures;
 import org.skep.shell.commands.testing.FakeImages;
-import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.FakeSwarmBuilds;
 
 class StackBuildTest {

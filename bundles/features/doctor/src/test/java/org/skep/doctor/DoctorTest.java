@@ -27,8 +27,8 @@ import org.skep.api.command.Role;
 import org.skep.api.swarm.Swarm;
 import org.skep.control.SwarmLifecycle.State;
 import org.skep.control.SwarmLifecycle.Status;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeSession;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeSession;
 import org.skep.testkit.FakeNodeQueries;
 import org.skep.testkit.TestSwarm;
 

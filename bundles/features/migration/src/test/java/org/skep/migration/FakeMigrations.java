@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.skep.control.testing.FakeControl;
 import org.skep.control.testing.FakeLeader;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
@@ -27,7 +28,6 @@ import org.skep.protocol.control.MigrationRecord;
 import org.skep.protocol.control.MigrationWrite;
 import org.skep.protocol.reach.EngineQuery;
 import org.skep.protocol.reach.EngineReport;
-import org.skep.shell.commands.testing.FakeControl;
 import org.skep.template.Json;
 
 /** Skep's leader for a migration. The Skep node {@code skep-n1} is on the engine of {@code n1}. */

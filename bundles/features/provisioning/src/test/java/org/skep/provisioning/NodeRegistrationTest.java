@@ -7,10 +7,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeSpec;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.shell.commands.testing.Fakes;
 
 class NodeRegistrationTest {
 

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.access.keys.JdkEd25519;
 import org.skep.api.command.Outcome;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeSession;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeSession;
 
 /** The host is an SSH server in this JVM. */
 @Timeout(60)

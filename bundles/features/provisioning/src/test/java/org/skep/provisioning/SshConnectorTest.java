@@ -29,7 +29,7 @@ import org.skep.access.keys.JdkEd25519;
 import org.skep.access.keys.KeyFiles;
 import org.skep.api.SkepException;
 import org.skep.command.support.feature.SshOptions;
-import org.skep.shell.commands.testing.FakeSession;
+import org.skep.control.testing.FakeSession;
 import picocli.CommandLine;
 
 /** The host is an SSH server in this JVM that has two types of host key and rejects every login. */

@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.command.support.completion.NetworkNames;
 import org.skep.control.Control;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.extension.ExtensionStatus;
 import org.skep.protocol.extension.SettingStatus;
 import org.skep.shell.commands.plugin.PluginSet;
 import org.skep.shell.commands.service.ServiceCreate;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.shell.commands.testing.Fakes;
 
 class CompletionTest {
 

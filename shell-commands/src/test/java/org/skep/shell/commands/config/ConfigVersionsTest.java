@@ -9,6 +9,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.command.Outcome;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Config;
 import org.skep.protocol.ConfigSpec;
@@ -16,10 +20,6 @@ import org.skep.protocol.Service;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.control.Content;
 import org.skep.protocol.control.ContentUpdate;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.shell.commands.testing.FakeSession;
-import org.skep.shell.commands.testing.Fakes;
 
 /** Also covers secrets, which use the same code. */
 class ConfigVersionsTest {

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.node.NodeConfig;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeSession;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeSession;
 
 class DockerContextTest {
 

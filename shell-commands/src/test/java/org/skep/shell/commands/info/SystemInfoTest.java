@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
 import org.skep.api.command.Outcome;
 import org.skep.api.network.HostNetworking;
 import org.skep.api.node.NodeConfig;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.control.CapacityUsage;
 import org.skep.protocol.control.Managers;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeFeatures;
-import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.FakeSwarm;
-import org.skep.shell.commands.testing.Fakes;
 
 class SystemInfoTest {
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.CrashLoop;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.shell.commands.testing.Fakes;
 
 class CrashLoopStatusTest {
 

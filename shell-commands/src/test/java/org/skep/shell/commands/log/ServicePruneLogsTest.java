@@ -7,9 +7,9 @@ import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeSession;
 import org.skep.protocol.control.LogPruneResult;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeSession;
 
 class ServicePruneLogsTest {
 

@@ -17,17 +17,17 @@ import org.skep.api.command.Outcome;
 import org.skep.api.network.ContainerNetworks;
 import org.skep.api.network.NetworkDescription;
 import org.skep.api.node.NodeConfig;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Driver;
 import org.skep.protocol.IPAMConfig;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.reach.NetworkPath;
-import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeConfigNetworks;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.shell.commands.testing.FakeSession;
-import org.skep.shell.commands.testing.Fakes;
 import picocli.CommandLine.ParameterException;
 
 class NetworkCommandsTest {

@@ -7,6 +7,10 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.command.Outcome;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.Endpoint;
 import org.skep.protocol.JoinedContainer;
 import org.skep.protocol.Network;
@@ -16,11 +20,7 @@ import org.skep.protocol.PortConfig;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeConfigNetworks;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.shell.commands.testing.FakeSession;
-import org.skep.shell.commands.testing.Fakes;
 
 /** Tests the output of {@code network inspect} for overlay networks. */
 class NetworkMembersTest {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.shell.commands.testing.FakeSession;
 
 class SharedAliasWarningTest {
 

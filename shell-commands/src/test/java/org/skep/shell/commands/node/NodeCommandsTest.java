@@ -17,6 +17,10 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Column;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.StillRunning;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.ManagerStatus;
 import org.skep.protocol.Node;
@@ -35,12 +39,8 @@ import org.skep.protocol.control.TaskList;
 import org.skep.protocol.volume.VolumeMove;
 import org.skep.rules.ConstraintRejection;
 import org.skep.shell.budget.MemoryBudget;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeFeatures;
-import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.FakeSwarm;
-import org.skep.shell.commands.testing.Fakes;
 import picocli.CommandLine.ParameterException;
 
 class NodeCommandsTest {

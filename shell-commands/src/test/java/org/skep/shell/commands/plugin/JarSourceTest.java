@@ -15,8 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.util.Sha256;
+import org.skep.control.testing.FakeSession;
 import org.skep.daemon.MavenRepository;
-import org.skep.shell.commands.testing.FakeSession;
 import picocli.CommandLine;
 
 class JarSourceTest {

@@ -10,6 +10,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.server.cluster.PluginValidator;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
+import org.skep.control.testing.Fakes;
 import org.skep.daemon.MavenRepository;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Network;
@@ -21,10 +25,6 @@ import org.skep.protocol.extension.ExtensionStatus;
 import org.skep.protocol.extension.SetPluginSettingsRequest;
 import org.skep.protocol.extension.SettingStatus;
 import org.skep.protocol.plugin.HostPlugin;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.shell.commands.testing.FakeSession;
-import org.skep.shell.commands.testing.Fakes;
 
 class PluginCommandsTest {
 

@@ -13,12 +13,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.skep.api.command.Outcome;
 import org.skep.command.support.field.SpecChanges;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.ServiceSpec;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.Fakes;
 
 /** Tests the output of {@code inspect}, {@code --pretty} and {@code history} for a service that uses every flag. */
 class EveryFieldTest {

@@ -9,10 +9,10 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.swarm.ServiceOption;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.RestartPolicy.RestartCondition;
 import org.skep.protocol.ServiceSpec;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.Fakes;
 import picocli.CommandLine.Help.Ansi;
 
 /** Tests the service options of plug-ins in the commands, next to the commands' own flags. */

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.shell.commands.service.ServiceFlagRunner.with;
 
 import org.junit.jupiter.api.Test;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.ServiceSpec;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.Fakes;
 
 /** Tests what {@code service create} and {@code service update} do besides applying their flags to a spec. */
 class ServiceCreateAndUpdateTest {

@@ -12,6 +12,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.Endpoint;
 import org.skep.protocol.GlobalService;
 import org.skep.protocol.Mount;
@@ -24,10 +28,6 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.UpdateStatus;
 import org.skep.shell.budget.MemoryBudget;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.shell.commands.testing.FakeSession;
-import org.skep.shell.commands.testing.Fakes;
 import picocli.CommandLine.ParameterException;
 
 class ServiceListsTest {

@@ -7,6 +7,10 @@ import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.skep.command.support.value.PlacementPreferenceParser;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Endpoint;
 import org.skep.protocol.JobStatus;
@@ -16,10 +20,6 @@ import org.skep.protocol.ReplicatedJob;
 import org.skep.protocol.Service;
 import org.skep.protocol.UpdateConfig;
 import org.skep.protocol.Version;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.shell.commands.testing.FakeSession;
-import org.skep.shell.commands.testing.Fakes;
 
 /** Tests the optional sections of {@code service inspect --pretty}. */
 class ServicePrettyPrinterTest {

@@ -9,13 +9,13 @@ import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.Node;
 import org.skep.protocol.stack.StackSpec;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeFeatures;
-import org.skep.shell.commands.testing.FakeSession;
-import org.skep.shell.commands.testing.Fakes;
 
 class DefaultNetworkTest {
 

@@ -18,6 +18,10 @@ import org.skep.api.SkepException;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.ResolvedImage;
 import org.skep.control.Stacks;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.LogMessage;
 import org.skep.protocol.RestartPolicy.RestartCondition;
 import org.skep.protocol.Service;
@@ -30,11 +34,7 @@ import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.volume.DataRow;
 import org.skep.shell.budget.MemoryBudget;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeFeatures;
-import org.skep.shell.commands.testing.FakeSession;
-import org.skep.shell.commands.testing.Fakes;
 
 class StackCommandsTest {
 

@@ -10,13 +10,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.Service;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.reach.Usage;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.shell.commands.testing.FakeSession;
-import org.skep.shell.commands.testing.Fakes;
 
 class StatsCommandsTest {
 

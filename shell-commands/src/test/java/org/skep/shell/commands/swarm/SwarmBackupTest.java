@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.command.ShellCommand;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeFeatures;
-import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.FakeSwarm;
-import org.skep.shell.commands.testing.Fakes;
 
 /** Tests writing, checking and restoring a backup. */
 class SwarmBackupTest {

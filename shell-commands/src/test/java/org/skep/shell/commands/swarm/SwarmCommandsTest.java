@@ -16,6 +16,10 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.StillRunning;
 import org.skep.control.Clusters;
 import org.skep.control.SwarmLifecycle;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
+import org.skep.control.testing.Fakes;
 import org.skep.daemon.Endpoint;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.Node;
@@ -23,11 +27,7 @@ import org.skep.protocol.NodeSpec;
 import org.skep.protocol.control.Manager;
 import org.skep.protocol.control.Managers;
 import org.skep.protocol.control.Rotation;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.FakeSwarm;
-import org.skep.shell.commands.testing.Fakes;
 import picocli.CommandLine.ParameterException;
 
 class SwarmCommandsTest {

@@ -8,14 +8,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.control.Managers;
 import org.skep.protocol.upgrade.Release;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.shell.commands.testing.FakeSession;
-import org.skep.shell.commands.testing.Fakes;
 
 class SwarmUpgradeTest {
 

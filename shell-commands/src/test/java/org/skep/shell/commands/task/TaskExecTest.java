@@ -15,16 +15,16 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
+import org.skep.control.testing.FakeTaskAccess;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.Service;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.reach.ExecInput;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.WindowSize;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.shell.commands.testing.FakeSession;
-import org.skep.shell.commands.testing.FakeTaskAccess;
-import org.skep.shell.commands.testing.Fakes;
 
 class TaskExecTest {
 

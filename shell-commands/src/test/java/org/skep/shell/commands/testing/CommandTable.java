@@ -23,6 +23,8 @@ import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
 import org.skep.control.access.Permission;
 import org.skep.control.plugin.ServiceOptions;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
 import org.skep.daemon.MavenRepository;
 import org.skep.daemon.SwarmBundles;
 import org.skep.shell.budget.MemoryBudget;

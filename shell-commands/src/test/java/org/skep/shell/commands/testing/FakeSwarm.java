@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.backup.file.Backup;
 import org.skep.control.SwarmLifecycle;
+import org.skep.control.testing.Fakes;
 import org.skep.daemon.Endpoint;
 
 /** A fake swarm membership. By default, the node is the first manager. */

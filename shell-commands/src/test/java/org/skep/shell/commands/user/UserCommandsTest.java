@@ -27,6 +27,9 @@ import org.skep.access.users.UserKey;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.api.command.ShellCommand;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
 import org.skep.daemon.ApiCertificates;
 import org.skep.protocol.AccessFiles;
 import org.skep.protocol.access.NodeAccess;
@@ -34,9 +37,6 @@ import org.skep.protocol.access.SwarmAccess;
 import org.skep.protocol.access.SwarmUser;
 import org.skep.protocol.access.UserChange;
 import org.skep.protocol.access.UserRole;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.FakeSwarm;
 
 class UserCommandsTest {

@@ -13,13 +13,13 @@ import org.skep.api.command.Role;
 import org.skep.backups.SimulatedSwarm;
 import org.skep.backups.coverage.LossReport;
 import org.skep.backups.state.BackupJob;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
 import org.skep.protocol.Volume;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRequest;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.shell.commands.testing.FakeSession;
 
 class BackupScheduleTest {
 

@@ -10,10 +10,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.skep.backups.SimulatedSwarm;
+import org.skep.control.testing.FakeSession;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
-import org.skep.shell.commands.testing.FakeSession;
 import org.skep.stacks.StackMembers;
 
 @Timeout(120)

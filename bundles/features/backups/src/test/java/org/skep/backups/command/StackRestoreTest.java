@@ -20,7 +20,9 @@ import org.skep.backups.repository.Target;
 import org.skep.command.support.progress.WaitLoop;
 import org.skep.control.Backups;
 import org.skep.control.Control;
+import org.skep.control.testing.CommandRunner;
 import org.skep.control.testing.FakeLeader;
+import org.skep.control.testing.FakeSession;
 import org.skep.control.testing.StubControl;
 import org.skep.images.ImageBackups;
 import org.skep.protocol.NodeSpec;
@@ -29,9 +31,7 @@ import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.StackChangeList;
 import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.protocol.volume.VolumeSnapshot;
-import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeFeatures;
-import org.skep.shell.commands.testing.FakeSession;
 import org.skep.store.View;
 
 @Timeout(120)

@@ -15,12 +15,12 @@ import org.skep.api.command.Role;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.SwarmImageName;
 import org.skep.control.access.Principal;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
+import org.skep.control.testing.Fakes;
 import org.skep.images.SwarmImages;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.FakeSwarmBuilds;
-import org.skep.shell.commands.testing.Fakes;
 
 class ImageCommandsTest {
 

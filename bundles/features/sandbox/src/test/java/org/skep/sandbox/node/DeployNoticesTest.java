@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.control.testing.FakeSession;
 import org.skep.protocol.Mount;
 import org.skep.protocol.ServiceSpec;
-import org.skep.shell.commands.testing.FakeSession;
 
 class DeployNoticesTest {
 

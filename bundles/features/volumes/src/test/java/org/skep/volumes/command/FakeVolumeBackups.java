@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.skep.control.testing.FakeControl;
 import org.skep.control.testing.FakeLeader;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
@@ -16,7 +17,6 @@ import org.skep.protocol.volume.BackupTargetList;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.protocol.volume.VolumeSnapshotList;
-import org.skep.shell.commands.testing.FakeControl;
 
 /** Records requests. A backup or restore finishes immediately, with the problem that the test has set. */
 public final class FakeVolumeBackups {

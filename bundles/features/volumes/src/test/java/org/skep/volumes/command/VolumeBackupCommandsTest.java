@@ -13,6 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.ShellCommand;
 import org.skep.command.support.volume.VolumeBackupSettings;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeDescription;
@@ -29,9 +32,6 @@ import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.shell.commands.listing.LastBackupText;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.volume.VolumeUpdate;
 
 class VolumeBackupCommandsTest {

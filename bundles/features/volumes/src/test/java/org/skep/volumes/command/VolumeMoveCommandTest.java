@@ -7,6 +7,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
@@ -14,9 +17,6 @@ import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.shell.commands.testing.FakeSession;
 
 class VolumeMoveCommandTest {
 

@@ -31,6 +31,8 @@ import org.skep.control.server.ManagerFixture;
 import org.skep.control.server.content.ContentMethods;
 import org.skep.control.server.network.FakeOverlayDriver;
 import org.skep.control.server.service.CheckedUpdateWriter;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeSession;
 import org.skep.git.GitSecrets;
 import org.skep.git.GitStackSource;
 import org.skep.git.SyncController;
@@ -57,8 +59,6 @@ import org.skep.releases.StackPromote;
 import org.skep.rules.CheckedUpdates;
 import org.skep.rules.Revisions;
 import org.skep.rules.SpecsInUse;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeSession;
 import org.skep.simulation.host.SimulatedOverlay;
 import org.skep.stacks.StackMembers;
 

@@ -22,6 +22,8 @@ import org.skep.control.status.DeploymentStatus;
 import org.skep.control.status.DeploymentTracker;
 import org.skep.control.status.Goal;
 import org.skep.control.status.ServiceState;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeSession;
 import org.skep.git.GitStackSource;
 import org.skep.git.SyncController;
 import org.skep.protocol.ServiceSpec;
@@ -31,8 +33,6 @@ import org.skep.protocol.control.CreateServiceRequest;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackChange;
 import org.skep.releases.StackPromote;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeSession;
 import org.skep.store.View;
 
 /** Applies steps to the swarm and to the model. A step is only a seed, so any step can be left out of a sequence. */

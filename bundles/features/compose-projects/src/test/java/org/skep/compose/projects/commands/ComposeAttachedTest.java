@@ -25,18 +25,18 @@ import org.skep.control.Stacks;
 import org.skep.control.TaskAccess;
 import org.skep.control.status.ServiceState;
 import org.skep.control.status.TaskStatuses;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.RestartPolicy.RestartCondition;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.stack.StackChange;
-import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeContainers;
-import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeFeatures;
 import org.skep.shell.commands.testing.FakeImages;
-import org.skep.shell.commands.testing.FakeSession;
-import org.skep.shell.commands.testing.Fakes;
 
 /** The exit status of {@code compose up} and {@code compose run} without {@code --detach}. */
 @Timeout(60)

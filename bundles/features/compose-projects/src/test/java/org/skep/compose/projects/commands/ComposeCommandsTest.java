@@ -32,6 +32,10 @@ import org.skep.compose.projects.ProjectServices;
 import org.skep.control.ServiceChanges.Follower;
 import org.skep.control.Stacks;
 import org.skep.control.status.ServiceState;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.LogContext;
@@ -55,13 +59,9 @@ import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.volume.DataRow;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeContainers;
-import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeFeatures;
 import org.skep.shell.commands.testing.FakeImages;
-import org.skep.shell.commands.testing.FakeSession;
-import org.skep.shell.commands.testing.Fakes;
 import org.skep.template.task.TaskTemplates;
 
 class ComposeCommandsTest {

@@ -17,6 +17,10 @@ import org.skep.api.SkepException;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.ContainerLabels;
 import org.skep.control.Stacks;
+import org.skep.control.testing.CommandRunner;
+import org.skep.control.testing.FakeControl;
+import org.skep.control.testing.FakeSession;
+import org.skep.control.testing.Fakes;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
@@ -24,12 +28,8 @@ import org.skep.protocol.Service;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.VolumeSpec;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeFeatures;
 import org.skep.shell.commands.testing.FakeImages;
-import org.skep.shell.commands.testing.FakeSession;
-import org.skep.shell.commands.testing.Fakes;
 
 /** Tests that a {@code compose} command acts only on the project of its node, and on what its file names. */
 class ComposeOwnershipTest {
