@@ -93,7 +93,7 @@
 
   <properties>
     <!-- The version of all modules. The examples have no parent POM, and repeat it as skep.version. -->
-    <revision>0.7.0</revision>
+    <revision>0.8.0</revision>
 
     <maven.compiler.release>25</maven.compiler.release>
     <!-- Keep line numbers for stack traces. Local variable names would add 5 MB to each daemon's memory. -->

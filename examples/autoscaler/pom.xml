@@ -11,7 +11,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The version of Skep to build for -->
-    <skep.version>0.7.0</skep.version>
+    <skep.version>0.8.0</skep.version>
     <osgi.component.version>1.5.1</osgi.component.version>
     <bnd.version>7.5.0</bnd.version>
     <osgi.core.version>8.0.0</osgi.core.version>

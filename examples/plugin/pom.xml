@@ -13,7 +13,7 @@
     <!-- Makes the jar reproducible -->
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
     <!-- The version of Skep to build for -->
-    <skep.version>0.7.0</skep.version>
+    <skep.version>0.8.0</skep.version>
     <osgi.component.version>1.5.1</osgi.component.version>
     <bnd.version>7.5.0</bnd.version>
     <surefire.version>3.7.0</surefire.version>

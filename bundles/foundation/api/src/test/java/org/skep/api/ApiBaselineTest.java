@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 class ApiBaselineTest {
 
-    private static final File RELEASED = new File("src/test/resources/baseline/org.skep.api-0.6.0.jar");
+    private static final File RELEASED = new File("src/test/resources/baseline/org.skep.api-0.7.0.jar");
     private static final File CURRENT = new File("target/classes");
 
     /** Lists the deliberate changes to members that the manual does not describe. A release empties the file. */

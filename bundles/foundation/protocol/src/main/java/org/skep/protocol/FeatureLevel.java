@@ -13,7 +13,7 @@ import java.util.List;
 public final class FeatureLevel {
 
     /** The level of this version. A node that runs dockerd reports no level, which counts as 0. */
-    public static final int KNOWN = 5;
+    public static final int KNOWN = 6;
 
     /** The first level at which nodes store the volumes of an image in the source above those volumes. */
     public static final int NESTED_VOLUMES = 5;

@@ -23,14 +23,6 @@ class StoredFieldsTest {
 
     private static final Path RESOURCES = Path.of("src/test/resources");
 
-    /** The fields of {@code former.proto}, and a task's report that only these fields have used. */
-    private static final String MIGRATED = "docker.swarmkit.v1.(Node.mounted_paths|Cluster.former_hosts|MountedPath"
-            + "|Service.used_sources|UsedMountSource|TaskStatus.(paths_before_start|PathsBeforeStartEntry)).*"
-            + "|skep.v1.HostPathState.*";
-
-    /** The default mode has another name. Only its number is stored. */
-    private static final String RENAMED = "skep.v1.VolumeBackupPolicy.Mode.LIVE 0";
-
     /** The {@code since} level by {@code NAME NUMBER TYPE}, for each field and each value of an enum. */
     private final Map<String, Integer> fields = storedFields();
 
@@ -51,7 +43,7 @@ class StoredFieldsTest {
     void releasedFieldsKeepTheirNamesNumbersAndTypes() {
         assertThat(released.stream().skip(1).filter(field -> !fields.containsKey(field)))
                 .as("removed fields, which StateMigration converts")
-                .allMatch(field -> field.matches(MIGRATED) || field.equals(RENAMED));
+                .isEmpty();
     }
 
     @Test

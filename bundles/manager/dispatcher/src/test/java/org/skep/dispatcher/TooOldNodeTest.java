@@ -22,7 +22,7 @@ class TooOldNodeTest extends LocalSessionFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', 0", "0.3.0, 3", "0.5.0, 4"})
+    @CsvSource({"'', 0", "0.3.0, 3", "0.6.0, 4"})
     void memberKeepsItsTasksAndGetsNoNewTasks(String version, int level) {
         worker("n2");
         create("t1", "n2", task -> task);
@@ -39,13 +39,13 @@ class TooOldNodeTest extends LocalSessionFixture {
     @Test
     void joinIsRefusedUntilTheNodeRunsThePreviousRelease() {
         for (int attempt = 0; attempt < 2; attempt++) {
-            FakeWorker old = connect("0.5.0", 4);
-            assertThat(old.closed).singleElement().asString().contains("0.5.0 is too old");
+            FakeWorker old = connect("0.6.0", 4);
+            assertThat(old.closed).singleElement().asString().contains("0.6.0 is too old");
             assertThat(old.assignments).isEmpty();
             assertThat(node("n2").getStatus().getState()).isEqualTo(NodeStatus.State.DOWN);
         }
 
-        assertThat(connect(PreviousRelease.VERSION, 4).closed).isEmpty();
+        assertThat(connect(PreviousRelease.VERSION, 5).closed).isEmpty();
         assertThat(NodeRules.takesNewTasks(node("n2"))).isTrue();
     }
 }

@@ -8,7 +8,7 @@ import org.skep.protocol.NodeDescription;
 public final class PreviousRelease {
 
     /** The distribution's {@code lib/previous-release} has the same value. */
-    public static final String VERSION = "0.6.0";
+    public static final String VERSION = "0.7.0";
 
     public static final String UPGRADE_HINT = "stop skepd on the node, install the managers' version, and start skepd";
 

@@ -138,9 +138,9 @@ class UpgradeOperationsTest {
     void rollingUpgradeWorksOnlyFromThePreviousRelease() {
         Release distant = release("3.0.0").toBuilder().setFeatureLevel(2).build();
         assertRefused("TOO_OLD", "does not run the previous release", () -> upgrades.begin(distant));
-        assertRefused("NO_WAY_BACK", "cannot downgrade to 0.5.0", () -> upgrades.begin(release("0.5.0")));
+        assertRefused("NO_WAY_BACK", "cannot downgrade to 0.6.0", () -> upgrades.begin(release("0.6.0")));
 
-        run("other", "0.5.0");
+        run("other", "0.6.0");
         assertRefused(
                 "TOO_OLD", "node host2 does not run the previous release", () -> upgrades.begin(release("1.0.0")));
         run("other", PreviousRelease.VERSION);
