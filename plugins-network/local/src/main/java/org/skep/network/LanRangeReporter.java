@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -38,9 +37,6 @@ public final class LanRangeReporter {
 
     private static final Set<String> DRIVERS = Set.of("macvlan", "ipvlan");
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
-
-    /** A leader that runs version 0.6.0 never decides. */
-    private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(15);
 
     private record Report(Optional<List<LanRange>> lanRanges) implements HostNetworking {
         @Override
@@ -103,15 +99,9 @@ public final class LanRangeReporter {
         List<LanRange> ranges = report().stream()
                 .filter(range -> range.engineNetworkId().equals(engineNetworkId))
                 .toList();
-        long deadline = System.nanoTime() + DECISION_TIMEOUT.toNanos();
         synchronized (this) {
             while (!isGranted(name, ranges)) {
-                long remaining = deadline - System.nanoTime();
-                if (remaining <= 0) {
-                    LOG.warn("Using network {}, although the leader has not checked this host's range", name);
-                    return;
-                }
-                TimeUnit.NANOSECONDS.timedWait(this, remaining);
+                wait();
             }
         }
     }

@@ -1,6 +1,5 @@
 package org.skep.logs;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -10,7 +9,6 @@ import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.NodeFanOut;
 import org.skep.control.support.ControlErrors;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.RemovedLogs;
@@ -20,6 +18,7 @@ import org.skep.protocol.control.LogPruneResult;
 import org.skep.protocol.reach.LogDeletion;
 import org.skep.protocol.reach.LogDeletionResult;
 import org.skep.protocol.reach.ReachRequest;
+import org.skep.rules.StockEngine;
 import org.skep.store.View;
 
 /**
@@ -44,15 +43,10 @@ public final class LogPruner implements ControlMethods {
     private LogPruneResult prune(String reference) {
         View view = store.view();
         LogPruneResult.Builder total = LogPruneResult.newBuilder();
-        List<Node> nodes = new ArrayList<>();
-        for (Node node : view.nodes().all()) {
-            // A node that has never connected has run no task.
-            if (node.getDescription().getFeatureLevel() >= FeatureLevel.LOG_DELETION) {
-                nodes.add(node);
-            } else if (node.hasDescription()) {
-                total.addErrors("node " + Names.of(node) + " runs an older version of Skep");
-            }
-        }
+        // A node that has never connected has run no task, and dockerd archives no logs.
+        List<Node> nodes = view.nodes().all().stream()
+                .filter(node -> node.hasDescription() && !StockEngine.runsOn(node))
+                .toList();
         LogDeletion deletion = LogDeletion.newBuilder()
                 .setService(reference)
                 .addAllStackPatterns(

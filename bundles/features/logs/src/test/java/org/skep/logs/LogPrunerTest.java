@@ -96,11 +96,20 @@ class LogPrunerTest extends AuthorizationTestBase {
 
     @Test
     void namesEachNodeThatMayStillHaveLogs() {
-        changeNode("a", node -> node.getDescriptionBuilder().setFeatureLevel(FeatureLevel.LOG_DELETION - 1));
-        responses.remove("b");
+        responses.clear();
 
         assertThat(prune(control).getErrorsList())
-                .containsExactly("node host-a runs an older version of Skep", "node b is not connected");
+                .containsExactlyInAnyOrder("node a is not connected", "node b is not connected");
+    }
+
+    @Test
+    void skipsDockerd() {
+        changeNode("b", node -> node.getDescriptionBuilder().getEngineBuilder().setEngineVersion("20.10.24"));
+        responses.get("a").setDeleted(1);
+        responses.remove("b");
+
+        assertThat(prune(control))
+                .isEqualTo(LogPruneResult.newBuilder().setDeleted(1).build());
     }
 
     @Test

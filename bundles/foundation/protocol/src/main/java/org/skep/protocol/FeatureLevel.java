@@ -15,18 +15,6 @@ public final class FeatureLevel {
     /** The level of this version. A node that runs dockerd reports no level, which counts as 0. */
     public static final int KNOWN = 6;
 
-    /** The first level at which nodes store the volumes of an image in the source above those volumes. */
-    public static final int NESTED_VOLUMES = 5;
-
-    /** The first level at which nodes delete archived logs on request. */
-    public static final int LOG_DELETION = 5;
-
-    /** The first level at which nodes stop disabled plug-ins. */
-    public static final int DISABLED_PLUGINS = 5;
-
-    /** The first level at which nodes pause tasks for a backup. */
-    public static final int PAUSED_BACKUPS = 5;
-
     private FeatureLevel() {}
 
     /** Returns the lowest level of the managers among these nodes, but at most {@link #KNOWN}. */

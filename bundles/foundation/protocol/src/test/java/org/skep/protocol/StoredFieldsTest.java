@@ -42,8 +42,8 @@ class StoredFieldsTest {
     @Test
     void releasedFieldsKeepTheirNamesNumbersAndTypes() {
         assertThat(released.stream().skip(1).filter(field -> !fields.containsKey(field)))
-                .as("removed fields, which StateMigration converts")
-                .isEmpty();
+                .as("removed fields, which StateMigration converts, or which the previous release does not read")
+                .containsExactly("docker.swarmkit.v1.NodeDescription.heeds_host 10002 BOOL");
     }
 
     @Test

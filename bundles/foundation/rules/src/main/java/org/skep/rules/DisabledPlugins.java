@@ -10,11 +10,8 @@ import org.skep.api.swarm.ServiceOption;
 import org.skep.daemon.DisabledBundles;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Driver;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
-import org.skep.protocol.Node;
-import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
@@ -31,21 +28,6 @@ public record DisabledPlugins(View view) {
 
     /** The plug-in that serves the images that the swarm stores. */
     private static final String IMAGES = "org.skep.images";
-
-    /** Returns whether the node stops disabled plug-ins. */
-    public static boolean appliesTo(Node node) {
-        return node.getDescription().getFeatureLevel() >= FeatureLevel.DISABLED_PLUGINS;
-    }
-
-    /** Returns the names of the nodes that are up and run a version of Skep that cannot disable plug-ins. */
-    public List<String> olderNodes() {
-        return view.nodes().all().stream()
-                .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN && node.hasDescription())
-                .filter(node -> !StockEngine.runsOn(node) && !appliesTo(node))
-                .map(Names::of)
-                .sorted()
-                .toList();
-    }
 
     public List<DisabledPlugin> all() {
         return view.cluster().map(Cluster::getDisabledPluginsList).orElse(List.of());

@@ -1,6 +1,5 @@
 package org.skep.rules;
 
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
@@ -14,11 +13,6 @@ public final class NodeRules {
         return node.getStatus().getState() == NodeStatus.State.READY
                 && node.getSpec().getAvailability() == NodeSpec.Availability.ACTIVE
                 && isHealthy(node);
-    }
-
-    /** An older node gives each volume of an image a new anonymous volume, and does not report that volume. */
-    public static boolean knowsImageVolumes(Node node) {
-        return node.getDescription().getFeatureLevel() >= FeatureLevel.NESTED_VOLUMES;
     }
 
     /** Returns whether the node's runtime can start tasks. */

@@ -11,6 +11,7 @@ import org.skep.protocol.NodeDescription;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.Volume;
 
 /** Tests which tasks are assigned to a node that runs dockerd instead of skepd. */
 class StockEngineTest extends SchedulerFixture {
@@ -61,14 +62,22 @@ class StockEngineTest extends SchedulerFixture {
         assertThat(status(replicated).getErr()).isEqualTo(reason);
         assertThat(status(global).getErr()).isEqualTo(reason);
 
-        NodeDescription.Builder skepd = dockerd()
-                .setNetworking(HostNetworking.getDefaultInstance())
-                .setGivesFiles(true)
-                .setHeedsHost(true);
+        NodeDescription.Builder skepd =
+                dockerd().setNetworking(HostNetworking.getDefaultInstance()).setGivesFiles(true);
         node("skepd", node -> node.setDescription(skepd));
 
         assertThat(find(replicated).getNodeId()).isEqualTo("skepd");
         assertThat(status(global).getState()).isEqualTo(TaskState.PENDING);
+    }
+
+    @Test
+    void taskWhoseSourceStoresAVolumeOfAnImageStaysPending() {
+        Volume.Builder volume = Volume.newBuilder().setId("v").setSearched(true).addNestedVolumes("db");
+        volume.getSpecBuilder().getAnnotationsBuilder().setName("data");
+        store.write(tx -> tx.create(volume.build()));
+
+        assertThat(status(task("db", mounting("data"))).getErr())
+                .contains("tasks with an image's VOLUME below a mount require skepd");
     }
 
     @Test

@@ -6,12 +6,10 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Task;
 import org.skep.protocol.volume.DataRow;
 import org.skep.rules.volume.SourceRecords;
 import org.skep.rules.volume.VolumeUse;
-import org.skep.simulation.host.Host;
 
 /** Tests the facts from which a node decides whether an image's volume is part of a source. */
 class ImageVolumeRecordsTest extends StackFixture {
@@ -166,23 +164,6 @@ class ImageVolumeRecordsTest extends StackFixture {
     }
 
     @Test
-    void dataDoesNotLeaveAnOlderNode() {
-        restartAtLevel(first, FeatureLevel.KNOWN - 1);
-        start(db("db", WRITER));
-
-        assertThat(row("db").getDrain()).isEqualTo(DataRow.Result.BLOCKS);
-        assertThat(row("db").getRemedy()).contains("node host1 runs an older version");
-        assertFails("volume move app_data --to host2", "node host1 runs an older version");
-        world.run("node update --availability drain host1");
-        world.time.advance(60);
-        assertThat(hostsOf("db")).containsExactly("host1");
-
-        restartAtLevel(first, FeatureLevel.KNOWN);
-        world.time.advance(120);
-        assertThat(hostsOf("db")).hasSize(1).doesNotContain("host1");
-    }
-
-    @Test
     void pathThatIsCreatedAgainHasNoStoredDirectory() {
         String service = db("db", "volumes: ['/srv/app:/files'], " + on("host1"));
         start(service);
@@ -194,29 +175,6 @@ class ImageVolumeRecordsTest extends StackFixture {
         apply(service);
 
         assertThat(task("db").getNestedVolumesList()).isEmpty();
-    }
-
-    @Test
-    void storedDirectoryDoesNotMoveToAnOlderNode() {
-        world.hosts.stream().skip(1).forEach(host -> restartAtLevel(host, FeatureLevel.KNOWN - 1));
-        start(db("db", WRITER));
-        reportStored("db", "/files/data");
-
-        assertThat(row("db").getDrain()).isEqualTo(DataRow.Result.BLOCKS);
-        world.run("node update --availability drain host1");
-        world.time.advance(60);
-        assertThat(hostsOf("db")).containsExactly("host1");
-
-        restartAtLevel(second, FeatureLevel.KNOWN);
-        world.time.advance(120);
-        assertThat(hostsOf("db")).containsExactly("host2");
-    }
-
-    private void restartAtLevel(Host host, int level) {
-        host.stopDaemon(/* leaving= */ false);
-        host.featureLevel = level;
-        host.startDaemon();
-        world.time.advance(10);
     }
 
     /** The simulated engine stores no volume in a source, so this method replaces the report of the node. */

@@ -11,7 +11,6 @@ import org.skep.api.command.Session;
 import org.skep.api.command.TimeoutOption;
 import org.skep.command.support.progress.WaitLoop;
 import org.skep.control.Control;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
@@ -21,6 +20,8 @@ import org.skep.protocol.plugin.HostPlugin;
 import org.skep.protocol.plugin.PluginState;
 import org.skep.protocol.plugin.PluginStateList;
 import org.skep.protocol.plugin.SwarmPlugin;
+import org.skep.protocol.upgrade.PreviousRelease;
+import org.skep.rules.StockEngine;
 import org.skep.shell.commands.completion.AllPluginNames;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -82,12 +83,14 @@ public final class PluginSwitchOptions {
                 change.getPluginsList().stream().map(PluginState::getName).toArray(String[]::new));
     }
 
-    /** Skips the nodes that are down or too old, which apply the change when they reconnect. */
+    /** Skips dockerd, and the nodes that are down or too old, which apply the change when they reconnect. */
     private static List<Delay> delays(Control control, PluginStateList change) {
         List<SwarmPlugin> installed = control.plugins().list();
         return control.nodes().list().stream()
                 .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN
-                        && node.getDescription().getFeatureLevel() >= FeatureLevel.DISABLED_PLUGINS)
+                        && node.hasDescription()
+                        && !StockEngine.runsOn(node)
+                        && !PreviousRelease.isTooOld(node.getDescription()))
                 .flatMap(node -> change.getPluginsList().stream()
                         .flatMap(plugin -> (node.getDescription().getPluginSwitches() < change.getSwitches()
                                         ? Optional.of("")

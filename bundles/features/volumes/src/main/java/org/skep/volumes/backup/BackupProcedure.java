@@ -11,8 +11,6 @@ import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
 import org.skep.control.server.volume.RetentionGuard;
-import org.skep.protocol.FeatureLevel;
-import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.RecoveryPoints;
 import org.skep.protocol.Times;
@@ -105,10 +103,6 @@ final class BackupProcedure {
     }
 
     private void copy(VolumeRun member) throws InterruptedException {
-        if (node.getDescription().getFeatureLevel() < FeatureLevel.PAUSED_BACKUPS) {
-            warnOfLiveFiles(member, "node " + Names.of(node) + " runs an older version: upgrade the node");
-            return;
-        }
         if (!member.volume().getBackup().getRestoreNodeIdsList().contains(node.getId())) {
             copied.add(member);
             member.update(volume -> VolumeLocations.withRestoreFiles(volume, node.getId(), true));

@@ -205,10 +205,8 @@ record FailoverRules(View view, List<SwarmBackupSchedules> swarmSchedules) {
     List<Node> destinations(Group group, int limit) {
         List<Task> tasks = group.tasks(view);
         List<Node> candidates = view.nodes().all().stream()
-                .filter(node -> VolumeNodes.isReady(node)
-                        && PlacementNode.isAvailable(node)
-                        && NodeRules.isHealthy(node)
-                        && NodeRules.knowsImageVolumes(node))
+                .filter(node ->
+                        VolumeNodes.isReady(node) && PlacementNode.isAvailable(node) && NodeRules.isHealthy(node))
                 .filter(node -> group.volumes().stream()
                         .flatMap(volume -> VolumeLocations.find(volume, node.getId()).stream())
                         .allMatch(copy -> copy.getState() == VolumeLocation.State.INCOMPLETE))

@@ -40,7 +40,7 @@ public final class DataTableCheck implements SwarmCheck {
                     .distinct()
                     .toList();
         } catch (SkepException e) {
-            // Other checks report a missing leader. An older leader causes the same error.
+            // Other checks report a missing leader.
             if (e.code().equals(ErrorCodes.NO_LEADER)) {
                 return List.of();
             }

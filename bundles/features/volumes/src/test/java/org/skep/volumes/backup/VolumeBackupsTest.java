@@ -320,17 +320,6 @@ class VolumeBackupsTest {
     }
 
     @Test
-    void olderNodeSavesTheLiveFiles() throws InterruptedException {
-        Node.Builder node = manager.store.view().nodes().get("n1").orElseThrow().toBuilder();
-        node.getDescriptionBuilder().setFeatureLevel(FeatureLevel.PAUSED_BACKUPS - 1);
-        manager.store.write(tx -> tx.update(node.build()));
-        backups.backUp("data", DEFAULT);
-
-        assertThat(awaitResult().getWarnings(0)).contains("not consistent", "upgrade the node");
-        assertThat(nodes.steps).containsExactly("PREPARE", "SAVE");
-    }
-
-    @Test
     void swarmBackupPausesOnceForTheVolumesOfATask() throws InterruptedException {
         Volume.Builder log = volume().toBuilder().setId("v2");
         log.getSpecBuilder().getAnnotationsBuilder().setName("log");

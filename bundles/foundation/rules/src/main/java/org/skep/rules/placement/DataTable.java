@@ -30,7 +30,6 @@ import org.skep.protocol.volume.DataRow.Result;
 import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.rules.NodeRules;
 import org.skep.rules.Outdated;
 import org.skep.rules.StockEngine;
 import org.skep.rules.volume.DataNode;
@@ -202,7 +201,7 @@ public final class DataTable {
                         : task.getNodeId();
         List<Node> others = permitted.stream()
                 .filter(node -> !node.getId().equals(nodeId) && PlacementNode.isAvailable(node))
-                .filter(node -> NodeRules.knowsImageVolumes(node) || !ImageVolumeRecords.hasStoredVolumes(task, draft))
+                .filter(node -> !StockEngine.runsOn(node) || !ImageVolumeRecords.hasStoredVolumes(task, draft))
                 .toList();
         boolean hasDestination = usable(members, others).findAny().isPresent();
         Optional<String> waitReason = findWaitReason(task, data);
@@ -308,10 +307,6 @@ public final class DataTable {
                 .map(text -> "the path" + text + " is on one node; ")
                 .orElse("");
         return row.setRemedy(result.waitReason()
-                        .or(() -> liveNodes(task)
-                                .filter(node -> !StockEngine.runsOn(node))
-                                .flatMap(node -> DrainRules.findVersionObstacle(node).stream())
-                                .findFirst())
                         .orElseGet(
                                 () -> note + DataRemedies.of(row, source, sources.isGlobal(task), overlapRemedy(task))))
                 .build();

@@ -160,19 +160,6 @@ public enum NodeFilter {
         }
     },
 
-    /** Another node would cover the stored data with a new anonymous volume. */
-    NESTED_VOLUMES(Dependency.NODE) {
-        @Override
-        boolean accepts(PlacementNode info, TaskRequirements requirements) {
-            return !requirements.nodeRequirements().nestedVolumes() || NodeRules.knowsImageVolumes(info.node());
-        }
-
-        @Override
-        String explain(TaskRequirements requirements, String nodes) {
-            return "an image's VOLUME below a mount not supported on " + nodes + ": skepd is missing or too old";
-        }
-    },
-
     CONSTRAINTS(Dependency.NODE) {
         @Override
         boolean accepts(PlacementNode info, TaskRequirements requirements) {

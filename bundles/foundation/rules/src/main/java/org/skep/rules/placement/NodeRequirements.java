@@ -26,7 +26,6 @@ import org.skep.store.View;
  * @param encrypted whether the task uses an encrypted network
  * @param secretsOrConfigs whether the task uses secrets or configs
  * @param storedImage whether the swarm stores the task's image
- * @param nestedVolumes whether a source of the task stores a volume of an image
  * @param skepdFeature a feature of the task that a stock Docker Engine lacks
  */
 public record NodeRequirements(
@@ -34,7 +33,6 @@ public record NodeRequirements(
         boolean encrypted,
         boolean secretsOrConfigs,
         boolean storedImage,
-        boolean nestedVolumes,
         Optional<String> skepdFeature,
         List<Constraint> constraints,
         List<Platform> platforms) {
@@ -64,10 +62,16 @@ public record NodeRequirements(
                         .anyMatch(network -> isEncrypted(network, view)),
                 container.getSecretsCount() + container.getConfigsCount() > 0,
                 SwarmImageName.hasHost(container.getImage()),
-                ImageVolumeRecords.hasStoredVolumes(task, view),
-                StockEngine.unsupportedFeature(task),
+                skepdFeature(task, view),
                 Constraint.parseAll(placement.getConstraintsList()),
                 placement.getPlatformsList());
+    }
+
+    private static Optional<String> skepdFeature(Task task, View view) {
+        // dockerd would cover the stored data with a new anonymous volume.
+        return ImageVolumeRecords.hasStoredVolumes(task, view)
+                ? Optional.of("an image's VOLUME below a mount")
+                : StockEngine.unsupportedFeature(task);
     }
 
     private static boolean isEncrypted(Network network, View view) {

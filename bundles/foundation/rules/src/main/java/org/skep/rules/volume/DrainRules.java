@@ -18,7 +18,6 @@ import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.rules.DisabledPlugins;
-import org.skep.rules.NodeRules;
 import org.skep.rules.SlotHealthRules;
 import org.skep.store.Transaction;
 import org.skep.store.View;
@@ -58,15 +57,6 @@ public record DrainRules(View view) {
                 .min(Comparator.naturalOrder());
     }
 
-    /** Returns why the data of the node's tasks may not be in their volumes. */
-    public static Optional<String> findVersionObstacle(Node node) {
-        return NodeRules.knowsImageVolumes(node)
-                ? Optional.empty()
-                : Optional.of(
-                        "node " + Names.of(node) + " runs an older version, which deletes the data in an image's"
-                                + " VOLUME with the task, and does not report that data; keep the node active, and upgrade it first");
-    }
-
     private Optional<String> findMoveObstacle(Volume volume, String nodeId) {
         if (new DisabledPlugins(view).find(DisabledPlugins.VOLUMES).isPresent()) {
             return Optional.of("the move of volume " + Names.of(volume) + " requires \"plugin enable volumes\"");
@@ -100,10 +90,7 @@ public record DrainRules(View view) {
                                 && !task.getStatus().getReportsAnonymousVolumes())
                         .map(task -> "service " + Sources.serviceName(task)
                                 + " has not reported its anonymous volumes; try again while its task runs");
-        return view.nodes()
-                .get(nodeId)
-                .flatMap(DrainRules::findVersionObstacle)
-                .or(() -> Stream.concat(kept, unknown).min(Comparator.naturalOrder()));
+        return Stream.concat(kept, unknown).min(Comparator.naturalOrder());
     }
 
     private static String describeAnonymous(Task task, String target, Volume volume) {

@@ -4,8 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.control.testing.Users.ANN;
 
+import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.DynamicMessage;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.protobuf.ProtoUtils;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,11 +30,15 @@ import org.skep.control.ServiceChanges;
 import org.skep.daemon.ManagerStart;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.ContainerSpec;
+import org.skep.protocol.Feature;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Node;
 import org.skep.protocol.ReplicatedService;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.Since;
+import org.skep.protocol.Volume;
+import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.Managers;
 import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.stack.StackSpec;
@@ -126,7 +138,7 @@ class ControlClientTest {
     }
 
     @Test
-    void rejectsFeatureUnsupportedByOlderManager() {
+    void rejectsFeatureUnsupportedByOlderManager() throws DescriptorValidationException {
         setFeatureLevel("a", FeatureLevel.KNOWN);
         setFeatureLevel("b", FeatureLevel.KNOWN);
         setFeatureLevel("c", FeatureLevel.KNOWN - 1);
@@ -134,19 +146,38 @@ class ControlClientTest {
                 .write(tx -> tx.update(tx.cluster().orElseThrow().toBuilder()
                         .setFeatureLevel(FeatureLevel.KNOWN - 1)
                         .build()));
-        Callable<?> newCall = () -> b.control
-                .leader()
-                .call(leader -> leader.updateVolume(UpdateVolumeRequest.newBuilder()
-                        .setReference("missing")
-                        .setService("web")
-                        .setStartEmpty(true)
-                        .build()));
+        DynamicMessage request = requestWithNewField();
+        MethodDescriptor<DynamicMessage, Volume> method = ControlGrpc.getUpdateVolumeMethod().toBuilder(
+                        ProtoUtils.marshaller(request.getDefaultInstanceForType()),
+                        ControlGrpc.getUpdateVolumeMethod().getResponseMarshaller())
+                .build();
+        Callable<?> newCall = () -> b.control.leader().call(method, request);
 
-        assertRefused("OLDER_MANAGERS", "Skep on host-c does not support the data of one service yet", newCall);
+        assertRefused("OLDER_MANAGERS", "Skep on host-c does not support new features yet", newCall);
         b.control.services().create(spec("web"), ANN);
 
         setFeatureLevel("c", FeatureLevel.KNOWN);
         assertRefused("NOT_FOUND", "missing", newCall);
+    }
+
+    /** No field has the option {@code since} directly after a release, so the test adds the option to a field. */
+    private static DynamicMessage requestWithNewField() throws DescriptorValidationException {
+        FieldDescriptorProto.Builder field =
+                UpdateVolumeRequest.getDescriptor().findFieldByName("reference").toProto().toBuilder();
+        field.getOptionsBuilder()
+                .setExtension(
+                        Feature.since,
+                        Since.newBuilder()
+                                .setLevel(FeatureLevel.KNOWN)
+                                .setWhat("new features")
+                                .build());
+        FileDescriptorProto.Builder file = FileDescriptorProto.newBuilder();
+        file.addMessageTypeBuilder().setName("Request").addField(field);
+        Descriptor type =
+                FileDescriptor.buildFrom(file.build(), new FileDescriptor[0]).findMessageTypeByName("Request");
+        return DynamicMessage.newBuilder(type)
+                .setField(type.findFieldByName("reference"), "missing")
+                .build();
     }
 
     private void setFeatureLevel(String id, int setFeatureLevel) {

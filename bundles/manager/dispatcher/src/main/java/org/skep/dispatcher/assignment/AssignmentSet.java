@@ -25,7 +25,6 @@ import org.skep.protocol.access.NodeAccess;
 import org.skep.protocol.plugin.PluginList;
 import org.skep.protocol.upgrade.NextVersion;
 import org.skep.protocol.upgrade.Upgrade;
-import org.skep.rules.DisabledPlugins;
 import org.skep.rules.RegistryAuthInjector;
 import org.skep.store.Change;
 import org.skep.store.Kind;
@@ -122,15 +121,7 @@ public final class AssignmentSet {
         PluginList.Builder list = PluginList.newBuilder()
                 .addAllDisabled(cluster.getDisabledPluginsList())
                 .setSwitches(cluster.getPluginSwitches());
-        // A node of version 0.6.0 would start a disabled plug-in.
-        cluster.getPluginsList().stream()
-                .filter(plugin ->
-                        new DisabledPlugins(view).find(plugin.getBundle()).isEmpty()
-                                || view.nodes()
-                                        .get(nodeId)
-                                        .filter(DisabledPlugins::appliesTo)
-                                        .isPresent())
-                .forEach(plugin -> list.addPlugins(PluginVersions.assignedTo(plugin, nodeId)));
+        cluster.getPluginsList().forEach(plugin -> list.addPlugins(PluginVersions.assignedTo(plugin, nodeId)));
         return list.build();
     }
 

@@ -97,7 +97,7 @@ class AssignmentsTest extends LocalSessionFixture {
     }
 
     @Test
-    void doesNotSendADisabledPluginToANodeThatWouldStartIt() {
+    void sendsADisabledPluginWithItsState() {
         FakeWorker worker = worker("n1");
         store.write(tx -> tx.update(tx.cluster().orElseThrow().toBuilder()
                 .addPlugins(SwarmPlugin.newBuilder().setId("p1").setBundle("on"))
@@ -108,7 +108,10 @@ class AssignmentsTest extends LocalSessionFixture {
 
         assertThat(worker.lastAssignments().getPlugins().getPluginsList())
                 .extracting(SwarmPlugin::getBundle)
-                .containsExactly("on");
+                .containsExactly("on", "off");
+        assertThat(worker.lastAssignments().getPlugins().getDisabledList())
+                .extracting(DisabledPlugin::getBundle)
+                .containsExactly("off");
     }
 
     @Test

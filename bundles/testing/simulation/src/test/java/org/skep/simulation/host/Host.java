@@ -47,7 +47,6 @@ public final class Host {
     public boolean reachesRegistry = true;
     public String nodeId = "";
     public int boots;
-    public int featureLevel = FeatureLevel.KNOWN;
     public int maxStartSeconds;
     public int stopSeconds;
     public DataObserver dataObserver;
@@ -193,9 +192,8 @@ public final class Host {
                 .setHostname(name)
                 .setBootId(bootId())
                 .setSkepVersion(config.version())
-                .setFeatureLevel(featureLevel)
-                .setGivesFiles(true)
-                .setHeedsHost(true);
+                .setFeatureLevel(FeatureLevel.KNOWN)
+                .setGivesFiles(true);
         node.getEngineBuilder()
                 .putLabels("zone", gpus > 0 ? "a" : "b")
                 .addPluginsBuilder()

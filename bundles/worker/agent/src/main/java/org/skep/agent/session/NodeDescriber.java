@@ -170,8 +170,7 @@ public final class NodeDescriber {
         disk.percent().ifPresent(description::setDiskUsedPercent);
         runtime.ifPresent(present -> description.setProblem(
                 health.check(present.name(), !runtimeUnavailable, dataDirectories(), clock.instant())));
-        // gives_files means that the node can deliver secrets and configs. Only leaders of version 0.6.0 read
-        // heeds_host.
+        // gives_files means that the node can deliver secrets and configs.
         return description
                 .setHostname(config.hostname())
                 .setPlatform(Platform.newBuilder().setOs(info.os()).setArchitecture(info.architecture()))
@@ -182,7 +181,6 @@ public final class NodeDescriber {
                 .setEngine(engine)
                 .setNetworking(networking.describe(drivers.hostNetworkingProviders(), containers.get()))
                 .setGivesFiles(hasTmpfs.getAsBoolean())
-                .setHeedsHost(true)
                 .setPluginSwitches(pluginSwitches)
                 .addAllPlugins(pluginStatuses.get())
                 .setSkepVersion(config.version())

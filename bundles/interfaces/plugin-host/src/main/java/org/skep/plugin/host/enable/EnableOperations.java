@@ -118,7 +118,6 @@ public final class EnableOperations implements ControlMethods {
         Map<KnownPlugin, List<KnownPlugin>> dependents =
                 named.stream().collect(Collectors.toMap(plugin -> plugin, plugin -> dependents(plugin, others)));
         return update(all, (view, disabled) -> {
-            requireCurrentNodes(view);
             for (KnownPlugin plugin : named) {
                 String failure = "cannot disable plugin " + plugin.name() + ": ";
                 if (plugin.state().getState() == PluginState.State.REQUIRED) {
@@ -142,17 +141,6 @@ public final class EnableOperations implements ControlMethods {
                 disabled.add(plugin.declarations());
             }
         });
-    }
-
-    /** A node of the previous release would keep running the plug-in. */
-    private static void requireCurrentNodes(View view) {
-        String older = String.join(", ", new DisabledPlugins(view).olderNodes());
-        if (!older.isEmpty()) {
-            throw SkepException.state(
-                    ErrorCodes.OLDER_MANAGERS,
-                    "Skep on " + older + " cannot disable plugins yet",
-                    "upgrade these nodes first");
-        }
     }
 
     /**

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -15,7 +14,6 @@ import org.skep.api.check.Finding;
 import org.skep.api.check.SwarmCheck;
 import org.skep.api.text.FailureText;
 import org.skep.control.server.ManagerStore;
-import org.skep.rules.DisabledPlugins;
 
 /** Reports failed plug-ins to {@code doctor} and as alerts. */
 @Component
@@ -35,24 +33,12 @@ public final class PluginCheck implements SwarmCheck, ConditionSource {
 
     @Override
     public List<Finding> run() {
-        Stream<Finding> olderNodes = store.findStore().stream()
-                .map(local -> new DisabledPlugins(local.view()))
-                .filter(disabled -> !disabled.all().isEmpty())
-                .flatMap(disabled -> disabled.olderNodes().stream())
-                .map(node -> Finding.error(
-                                "this version of Skep cannot disable plugins",
-                                "The disabled built-in plugins run on this node.",
-                                "Upgrade the node.")
-                        .on(node));
-        return Stream.concat(
-                        olderNodes,
-                        PluginFailure.all(store).stream()
-                                .map(failure -> Finding.error(
-                                                failure.problem(),
-                                                "Plugin " + failure.plugin() + " does not run on this node.",
-                                                "See \"plugin ps " + failure.plugin() + "\" and \"node logs "
-                                                        + failure.node() + "\".")
-                                        .on(failure.node())))
+        return PluginFailure.all(store).stream()
+                .map(failure -> Finding.error(
+                                failure.problem(),
+                                "Plugin " + failure.plugin() + " does not run on this node.",
+                                "See \"plugin ps " + failure.plugin() + "\" and \"node logs " + failure.node() + "\".")
+                        .on(failure.node()))
                 .toList();
     }
 

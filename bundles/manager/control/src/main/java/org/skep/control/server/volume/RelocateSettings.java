@@ -2,7 +2,6 @@ package org.skep.control.server.volume;
 
 import java.time.Duration;
 import org.skep.api.SkepException;
-import org.skep.control.server.FeatureLevelCheck;
 import org.skep.protocol.Names;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
@@ -48,7 +47,6 @@ public final class RelocateSettings {
     /** Refuses the policy {@code restore} for a volume that no schedule saves consistently. */
     static void requireRestorable(Volume volume, BackupSchedules schedules) {
         if (volume.getSpec().getRelocate() == RelocatePolicy.RESTORE) {
-            new FeatureLevelCheck(schedules.view()).check(volume.getSpec());
             VolumeMoveValidator.requireTracked(volume);
             requireSchedule(volume, schedules);
         }
