@@ -33,7 +33,7 @@ public final class ProgramHistory {
         return completed.contains(version) || completed.contains(program) && !hasVersion(completed, program);
     }
 
-    private static boolean hasVersion(List<String> entries, String program) {
+    public static boolean hasVersion(List<String> entries, String program) {
         return entries.stream().anyMatch(entry -> entry.startsWith(program + SEPARATOR));
     }
 
@@ -45,10 +45,7 @@ public final class ProgramHistory {
     }
 
     public static void addCompleted(Service.Builder service, String version) {
-        // Version 0.6.0 also stored each version's program, and those entries must not count toward the limit.
-        List<String> stored = service.getCompletedProgramsList();
-        List<String> programs =
-                add(stored.stream().filter(entry -> !hasVersion(stored, entry)).toList(), version);
+        List<String> programs = add(service.getCompletedProgramsList(), version);
         service.clearCompletedPrograms().addAllCompletedPrograms(programs);
     }
 

@@ -22,7 +22,7 @@ import org.skep.simulation.host.Host;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
 
-/** A new leader takes over the state of version 0.6.0, which has no records of host paths. */
+/** A new leader takes over the state of an earlier version. Version 0.6.0 has no records of host paths. */
 class StateMigrationTest extends StackFixture {
     private static final String PATH = "/srv/db";
     private static final String FILES = "volumes: ['/srv/db:/files']";
@@ -137,6 +137,37 @@ class StateMigrationTest extends StackFixture {
                 .isEqualTo(RelocatePolicy.WAIT);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void programIsRemovedIfTheHistoryHasItsVersion(int level) {
+        start(db("db", FILES));
+
+        resumeAtLevel(
+                level,
+                tx -> tx.update(tx.services().named("app_db").orElseThrow().toBuilder()
+                        .addAllCompletedPrograms(List.of("new/2", "new", "new/1", "old"))
+                        .build()));
+
+        assertThat(world.view().services().named("app_db").orElseThrow().getCompletedProgramsList())
+                .containsExactly("new/2", "new/1", "old");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void sourcesAreConvertedOnlyBelowLevel5(int level) {
+        start(db("db", "volumes: ['data:/files']"));
+        run("service scale app_db=0");
+
+        resumeAtLevel(level, tx -> {
+            Volume.Builder volume = tx.volumes().named("app_data").orElseThrow().toBuilder();
+            volume.getLocationsBuilder(0).clearServices();
+            tx.update(volume.clearSingleNode().build());
+        });
+
+        assertThat(world.view().volumes().named("app_data").orElseThrow().getSingleNode())
+                .isEqualTo(level < 5);
+    }
+
     private List<Container> working() {
         return world.hosts.stream().flatMap(host -> host.working().stream()).toList();
     }
@@ -151,8 +182,7 @@ class StateMigrationTest extends StackFixture {
 
     /** Removes what version 0.6.0 does not store, and starts a new leader. */
     private void upgrade(Consumer<Transaction> formerFields) {
-        world.manager.store.write(tx -> {
-            tx.update(tx.cluster().orElseThrow().toBuilder().setFeatureLevel(4).build());
+        resumeAtLevel(4, tx -> {
             for (Volume volume : List.copyOf(tx.volumes().all())) {
                 Volume.Builder former = volume.toBuilder().clearSingleNode();
                 former.getLocationsBuilderList()
@@ -163,6 +193,15 @@ class StateMigrationTest extends StackFixture {
                 }
             }
             formerFields.accept(tx);
+        });
+    }
+
+    private void resumeAtLevel(int level, Consumer<Transaction> change) {
+        world.manager.store.write(tx -> {
+            tx.update(tx.cluster().orElseThrow().toBuilder()
+                    .setFeatureLevel(level)
+                    .build());
+            change.accept(tx);
         });
         world.manager.electLeader();
         world.time.advance(20);

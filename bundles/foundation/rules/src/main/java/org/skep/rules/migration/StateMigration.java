@@ -5,6 +5,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 import org.skep.protocol.Network;
+import org.skep.protocol.ProgramHistory;
+import org.skep.protocol.Service;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.RelocatePolicy;
@@ -14,7 +16,10 @@ import org.skep.store.View;
 /** Converts the state of any earlier version, so that no other code reads the formats of earlier versions. */
 public final class StateMigration {
     /** The first feature level whose state needs no conversion. */
-    private static final int LEVEL = 5;
+    private static final int LEVEL = 6;
+
+    /** The first feature level whose state has the records of sources. */
+    private static final int SOURCES_LEVEL = 5;
 
     /** The number of the fields in {@code former.proto}. */
     private static final int FORMER_FIELD = 10220;
@@ -22,8 +27,12 @@ public final class StateMigration {
     private StateMigration() {}
 
     public static boolean isDue(View view) {
+        return isBelow(view, LEVEL);
+    }
+
+    private static boolean isBelow(View view, int level) {
         return view.cluster()
-                .filter(cluster -> cluster.getFeatureLevel() < LEVEL)
+                .filter(cluster -> cluster.getFeatureLevel() < level)
                 .isPresent();
     }
 
@@ -32,12 +41,14 @@ public final class StateMigration {
      * leader again, so each new leader repeats this step until the feature level is raised.
      */
     public static void apply(Transaction tx) {
-        if (!isDue(tx)) {
-            return;
+        if (isBelow(tx, SOURCES_LEVEL)) {
+            List.copyOf(tx.networks().all()).forEach(network -> addIsolation(tx, network));
+            List.copyOf(tx.volumes().all()).forEach(volume -> addPolicy(tx, volume));
+            new SourceMigration(tx).run();
         }
-        List.copyOf(tx.networks().all()).forEach(network -> addIsolation(tx, network));
-        List.copyOf(tx.volumes().all()).forEach(volume -> addPolicy(tx, volume));
-        new SourceMigration(tx).run();
+        if (isDue(tx)) {
+            List.copyOf(tx.services().all()).forEach(service -> removeDuplicatePrograms(tx, service));
+        }
     }
 
     /** Like {@link #apply}, and then deletes the former fields. Call this before the transaction raises the level. */
@@ -55,6 +66,20 @@ public final class StateMigration {
                                 .clearField(FORMER_FIELD)
                                 .build())
                         .build()));
+    }
+
+    /** Version 0.6.0 also stored the program of each version. Those entries would count toward the history's limit. */
+    private static void removeDuplicatePrograms(Transaction tx, Service service) {
+        List<String> stored = service.getCompletedProgramsList();
+        List<String> kept = stored.stream()
+                .filter(entry -> !ProgramHistory.hasVersion(stored, entry))
+                .toList();
+        if (kept.size() < stored.size()) {
+            tx.update(service.toBuilder()
+                    .clearCompletedPrograms()
+                    .addAllCompletedPrograms(kept)
+                    .build());
+        }
     }
 
     /** Version 0.5.0 decided by the name of the driver. */

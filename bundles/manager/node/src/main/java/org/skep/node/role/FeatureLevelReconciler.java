@@ -51,7 +51,7 @@ final class FeatureLevelReconciler implements Reconciler {
     private void raise(View view) throws InterruptedException {
         if (swarmLevel(view) < FeatureLevel.KNOWN && swarmLevel(view) < targetLevel(view)) {
             Optional<Cluster> raised = store.update(tx -> {
-                if (targetLevel(tx) == FeatureLevel.KNOWN) {
+                if (swarmLevel(tx) < targetLevel(tx)) {
                     StateMigration.complete(tx);
                 }
                 Optional<Cluster> updated = tx.cluster()

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.Network;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.NodeRole;
@@ -56,6 +57,17 @@ class FeatureLevelReconcilerTest {
         assertThat(levelWhenOtherSupports(0)).isZero();
         assertThat(levelWhenOtherSupports(FeatureLevel.KNOWN + 1)).isEqualTo(FeatureLevel.KNOWN);
         assertThat(levelWhenOtherSupports(0)).isEqualTo(FeatureLevel.KNOWN);
+    }
+
+    /** The next raise would skip the conversions of the lower levels. */
+    @Test
+    void convertsStateWhenRaisingToThePreviousLevel() {
+        store.write(tx -> tx.create(Network.newBuilder().setId("network").build()));
+
+        assertThat(levelWhenOtherSupports(FeatureLevel.KNOWN - 1)).isEqualTo(FeatureLevel.KNOWN - 1);
+
+        assertThat(store.view().networks().get("network").orElseThrow().getIsolation())
+                .isEqualTo(Network.Isolation.ISOLATED);
     }
 
     private int levelWith(Upgrade.Builder upgrade) {
