@@ -21,8 +21,8 @@ public final class TaskPorts {
                 ports.addAll(entry.getPortsList());
             }
         }
-        if (find(service, LegacyRoutePorts.LABEL).isEmpty()) {
-            ports.addAll(LegacyRoutePorts.of(service));
+        if (find(service, RoutePorts.LABEL).isEmpty()) {
+            ports.addAll(RoutePorts.of(service));
         }
         return Collections.unmodifiableSet(ports);
     }

@@ -3,7 +3,7 @@ package org.skep.rules;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.skep.protocol.LegacyRoutePorts;
+import org.skep.protocol.RoutePorts;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
@@ -46,7 +46,7 @@ public final class CheckedUpdates {
 
     /** Returns the checks that running canaries must pass. */
     public static List<String> promotionChecks(ServiceSpec spec) {
-        return !LegacyRoutePorts.of(spec.getAnnotations()).isEmpty()
+        return !RoutePorts.of(spec.getAnnotations()).isEmpty()
                 ? Stream.concat(checks(spec).stream(), Stream.of(OPEN_PORTS))
                         .distinct()
                         .toList()

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.protocol.Annotations;
-import org.skep.protocol.LegacyRoutePorts;
+import org.skep.protocol.RoutePorts;
 import org.skep.protocol.TaskPorts;
 
 /**
@@ -31,11 +31,11 @@ public final class RouteLabelMerge {
      * @param targetIsOlder whether a release has replaced the target with the base
      */
     static Annotations apply(Annotations merged, Versions<Annotations> all, boolean targetIsOlder) {
-        String routes = all.map(labels -> labels.getLabelsOrDefault(LegacyRoutePorts.LABEL, ""))
+        String routes = all.map(labels -> labels.getLabelsOrDefault(RoutePorts.LABEL, ""))
                 .merge(texts -> mergeRoutes(texts.map(RouteLabelMerge::routes), targetIsOlder));
-        Annotations.Builder result = merged.toBuilder().clearTaskPorts().removeLabels(LegacyRoutePorts.LABEL);
+        Annotations.Builder result = merged.toBuilder().clearTaskPorts().removeLabels(RoutePorts.LABEL);
         if (!routes.isEmpty()) {
-            result.putLabels(LegacyRoutePorts.LABEL, routes);
+            result.putLabels(RoutePorts.LABEL, routes);
         }
         Annotations labels = result.build();
         return result.addAllTaskPorts(Stream.of(all.target(), all.current())
@@ -65,7 +65,7 @@ public final class RouteLabelMerge {
                 .filter(route -> find(route, opened).isEmpty())
                 .filter(route -> !added.contains(route) || opened.stream().noneMatch(old -> opens(route, old)));
         String label = Stream.concat(kept, opened.stream()).collect(Collectors.joining(" "));
-        return changed.toBuilder().putLabels(LegacyRoutePorts.LABEL, label).build();
+        return changed.toBuilder().putLabels(RoutePorts.LABEL, label).build();
     }
 
     private static boolean opens(String route, String old) {
@@ -89,7 +89,7 @@ public final class RouteLabelMerge {
     }
 
     private static List<String> routes(Annotations annotations) {
-        return routes(annotations.getLabelsOrDefault(LegacyRoutePorts.LABEL, ""));
+        return routes(annotations.getLabelsOrDefault(RoutePorts.LABEL, ""));
     }
 
     private static Optional<String> covering(String route, List<String> routes) {

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.control.server.ManagerFixture;
 import org.skep.protocol.GlobalService;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.TaskPorts;
 
 class SpecMergeTest {
     private static ServiceSpec spec(String image, String... env) {
@@ -75,5 +76,12 @@ class SpecMergeTest {
     void mergesRoutesByAddressAndOption(String old, String released, String current, String expected) {
         assertThat(SpecMerge.revert(routed(released), routed(old), routed(current)))
                 .isEqualTo(routed(expected));
+    }
+
+    @Test
+    void mergedRoutesHaveTaskPortsWithoutThePlugin() {
+        ServiceSpec merged = SpecMerge.revert(routed("a:81"), routed("a:80"), routed("a:81 b:82"));
+
+        assertThat(TaskPorts.of(merged.getAnnotations())).containsExactly(80, 82);
     }
 }

@@ -6,10 +6,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the task ports of a service or task whose routes have no {@link LabelPorts}, such as those that Skep 0.2.0 has
- * stored. Nodes of that release use the same rule, so the rule must not follow changes to the syntax of routes.
+ * Reads the task ports from a route label that has no {@link LabelPorts}. Such a label was set while the ingress plug-in
+ * was stopped, was merged by a rollback, or was stored by Skep 0.2.0. Workers also apply this rule to their tasks, so the
+ * rule must not follow changes to the syntax of routes.
  */
-public final class LegacyRoutePorts {
+public final class RoutePorts {
 
     public static final String LABEL = "skep.route";
 
@@ -18,7 +19,7 @@ public final class LegacyRoutePorts {
     /** Matches the port in {@code HOST[/PATH]:PORT} and in {@code target=PORT}. */
     private static final Pattern TARGET_PORT = Pattern.compile("(?:^[^=,]*:|(?:^|,)target=)([0-9]{1,5})(?:,|$)");
 
-    private LegacyRoutePorts() {}
+    private RoutePorts() {}
 
     public static List<Integer> of(Annotations service) {
         String routes = service.getLabelsOrDefault(LABEL, "");
