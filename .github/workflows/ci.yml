@@ -24,9 +24,10 @@ jobs:
         include: >-
           ${{ fromJSON((inputs.weekly || github.event_name == 'schedule')
           && '[{"part": "--long"}, {"part": "--ordinary-user"}]' || '[]') }}
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 180
-    # .ci/run needs Debian 12, and the privileges to create namespaces and to start Docker Engines.
+    # .ci/run needs Debian 12, whose docker.io is the oldest supported engine, 20.10. It also needs the privileges to
+    # create namespaces and to start Docker Engines.
     container:
       image: debian:12
       # With cgroup v2, an engine in a private cgroup namespace cannot apply limits.
@@ -42,13 +43,13 @@ jobs:
       HOME: /root
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
       # The tests' hosts find Java through the default PATH of SSH.
       - run: ln -s "$JAVA_HOME/bin/java" /usr/local/bin/java
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # for the upgrade from the previous release
       - uses: mamba-org/setup-micromamba@v3
