@@ -42,16 +42,19 @@ jobs:
       # Java reads the home directory from /etc/passwd, and the scripts read this variable.
       HOME: /root
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git libatomic1
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
       # The tests' hosts find Java through the default PATH of SSH.
       - run: ln -s "$JAVA_HOME/bin/java" /usr/local/bin/java
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # for the upgrade from the previous release
+          fetch-depth: 0 # for the upgrade from the previous release, and for .ci/lint
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
