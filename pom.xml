@@ -156,7 +156,7 @@
     <jgroups.raft.version>1.1.6.Final</jgroups.raft.version>
     <asm.version>9.11.1</asm.version>
     <byte.buddy.version>1.18.18</byte.buddy.version>
-    <pcollections.version>5.0.0</pcollections.version>
+    <pcollections.version>6.0.0</pcollections.version>
     <!-- Skep stays on JLine 3 and JUnit 5 -->
     <jline.version>3.30.17</jline.version>
     <sshd.version>2.21.0</sshd.version>
@@ -169,7 +169,7 @@
     <dnsjava.version>3.7.1</dnsjava.version>
     <immutables.version>2.12.3</immutables.version>
     <jackson.version>2.23.1</jackson.version>
-    <acme4j.version>4.0.0</acme4j.version>
+    <acme4j.version>5.1.0</acme4j.version>
     <jgit.version>8.0.0.202612020050-r</jgit.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
