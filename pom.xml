@@ -148,7 +148,6 @@
     <protobuf.version>4.37.1</protobuf.version>
     <grpc.version>1.86.0</grpc.version>
     <perfmark.version>0.27.0</perfmark.version>
-    <grpc.protoc.version>1.86.0</grpc.protoc.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <mapdb.version>3.1.0</mapdb.version>
     <lz4.version>1.17.1</lz4.version>
@@ -221,6 +220,18 @@
         <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+
+      <!-- .ci/outdated does not find these tools in the configuration of their plug-ins -->
+      <dependency>
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_core</artifactId>
+        <version>${error-prone.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.palantir.javaformat</groupId>
+        <artifactId>palantir-java-format</artifactId>
+        <version>${palantir-java-format.version}</version>
       </dependency>
 
       <dependency>
@@ -1117,6 +1128,11 @@
               </goals>
             </execution>
           </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>versions-maven-plugin</artifactId>
+          <version>2.26.1</version>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>

@@ -16,6 +16,9 @@
     <skep.version>0.8.0</skep.version>
     <osgi.component.version>1.5.1</osgi.component.version>
     <bnd.version>7.5.0</bnd.version>
+    <compiler.version>3.16.0</compiler.version>
+    <resources.version>3.5.0</resources.version>
+    <jar.version>3.5.1</jar.version>
     <surefire.version>3.7.0</surefire.version>
   </properties>
 
@@ -40,12 +43,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.16.0</version>
+        <version>${compiler.version}</version>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>3.5.0</version>
+        <version>${resources.version}</version>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -68,7 +71,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.5.1</version>
+        <version>${jar.version}</version>
         <configuration>
           <archive>
             <manifestFile>${project.build.outputDirectory}/META-INF/MANIFEST.MF</manifestFile>

@@ -41,7 +41,7 @@
             <plugin kind="binary-maven">
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
-              <version>${grpc.protoc.version}</version>
+              <version>${grpc.version}</version>
             </plugin>
           </plugins>
         </configuration>
