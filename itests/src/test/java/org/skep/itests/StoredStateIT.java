@@ -41,23 +41,33 @@ class StoredStateIT {
     private static final String RELEASE_0_4 = "release-f4f3f0af0";
     private static final String RELEASE_0_5 = "release-73188b537";
     private static final String RELEASE_0_6 = "release-7601e55c3";
+    private static final String RELEASE_0_7 = "release-40d3e5b97";
     private static final String BACKUP_PASSWORD = "correct horse battery";
     private static final int STORED_GIT_PORT = 19443;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /**
-     * The parent of the bind directories in the state of release 0.6.0. The service {@code ledger} writes to the
+     * The parent of the bind directories in the states since release 0.6.0. The service {@code ledger} writes to the
      * directory {@code ledger}, which existed before the service. The removed service {@code importer} has written to
-     * the directory {@code imports}, which Skep created.
+     * the directory {@code imports}, which Skep created in release 0.6.0.
      */
     private static final Path STORED_BINDS = Path.of("/tmp/skep-stored-binds");
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"format-1", "release-f739695", RELEASE_0_2, RELEASE_0_3, RELEASE_0_4, RELEASE_0_5, RELEASE_0_6})
+            strings = {
+                "format-1",
+                "release-f739695",
+                RELEASE_0_2,
+                RELEASE_0_3,
+                RELEASE_0_4,
+                RELEASE_0_5,
+                RELEASE_0_6,
+                RELEASE_0_7
+            })
     void loadsStateOfEarlierVersion(String format) throws IOException {
-        boolean hasPlugin = List.of(RELEASE_0_4, RELEASE_0_5, RELEASE_0_6).contains(format);
-        boolean hasMounts = format.equals(RELEASE_0_6);
+        boolean hasMounts = List.of(RELEASE_0_6, RELEASE_0_7).contains(format);
+        boolean hasPlugin = hasMounts || List.of(RELEASE_0_4, RELEASE_0_5).contains(format);
         if (hasMounts) {
             createBindDirectory("ledger", "first entry");
             createBindDirectory("imports", "first import");
@@ -124,6 +134,14 @@ class StoredStateIT {
                                 "wait",
                                 STORED_BINDS.resolve("imports").toString())
                         .expectSuccess();
+            }
+            if (format.equals(RELEASE_0_7)) {
+                assertThat(outputOf(node, "plugin ls --all --format '{{.Name}} {{.State}}'")
+                                .lines())
+                        .contains("git Disabled");
+                String settings = "{{.Status.Relocate}} {{.Status.RestoreAfter}} {{.Status.Backups.Policy.MaxPause}}";
+                assertThat(outputOf(node, "volume", "inspect", "-f", settings, "records"))
+                        .isEqualTo("restore 10m0s 30s");
             }
 
             node.skep("service", "update", "--quiet", "--update-monitor=100ms", "--env-add", "GREETING=again", "worker")
