@@ -1,4 +1,4 @@
-FROM python:3.13-alpine
+FROM python:3.15-alpine
 RUN pip install --no-cache-dir "psycopg2-binary==2.9.*"
 ENV PYTHONUNBUFFERED=1
 WORKDIR /app

@@ -23,12 +23,12 @@ services:
       schedule: {cron: "0 2 * * *", timeout: 10m}
 
   db:
-    image: postgres:17
+    image: postgres:19
     environment:
       POSTGRES_USER: shop
       POSTGRES_PASSWORD_FILE: /run/secrets/db_password
     secrets: [db_password]
-    volumes: ["data:/var/lib/postgresql/data"]
+    volumes: ["data:/var/lib/postgresql"]
     healthcheck:
       test: pg_isready -h 127.0.0.1 -U shop
       interval: 2s

@@ -94,7 +94,7 @@ class ContainerSandboxIT {
         run(
                 "for image in python postgres; do sh itests/src/test/resources/org/skep/itests/cluster/shop-images $image; done");
         String guide = ManualCommands.between(ManualCommands.GETTING_STARTED, ManualCommands.SECOND_PART, "## Clean up")
-                .replace("--containers\n", "--containers\nskep-sandbox load python:3.13-alpine postgres:17\n");
+                .replace("--containers\n", "--containers\nskep-sandbox load python:3.15-alpine postgres:19\n");
 
         assertThat(run(guide)).containsSubsequence("privileged", "published at localhost:443", "Honey: 1 ordered");
         String killed =

@@ -58,7 +58,7 @@ class SourcesIT {
                 .toString();
         for (VirtualHost host : hosts.all()) {
             host.skepd().options("--runtime", "docker");
-            host.run("sh", script, "postgres").expectSuccess();
+            host.run("sh", script, "postgres", "17").expectSuccess();
             mountDisk(host);
         }
         swarm = SwarmFixture.of(List.of(hosts.get(1)), List.of(hosts.get(2), hosts.get(3)));
