@@ -102,7 +102,7 @@
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Test JVMs run for seconds, so they start quickly instead of optimizing. -->
-    <argLine>-XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:MetaspaceSize=128m ${test.jit}</argLine>
+    <argLine>-XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:MetaspaceSize=128m --enable-native-access=ALL-UNNAMED ${test.jit}</argLine>
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <!-- For modules whose tests derive keys or encrypt megabytes. bin/skepd explains the options. -->
     <test.jit.optimizing>

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.skep.api.util.ChildProcess;
 
 /**
  * Restarts the daemon by exiting. Java cannot exec another program, so systemd starts the new process. If systemd does
@@ -62,7 +63,7 @@ final class DaemonRestarter implements Runnable {
         ProcessBuilder script = new ProcessBuilder(command).inheritIO();
         script.environment().remove(LocalVersions.INSTALLED_HOME_VARIABLE);
         try {
-            script.start();
+            ChildProcess.start(script);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

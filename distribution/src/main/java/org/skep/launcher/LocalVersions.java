@@ -1,6 +1,5 @@
 package org.skep.launcher;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -16,12 +15,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.file.DirectoryTree;
 import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
+import org.skep.api.util.ChildProcess;
 import org.skep.daemon.SkepVersions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -329,11 +330,7 @@ final class LocalVersions implements SkepVersions {
     }
 
     private static void sync(Path home) throws IOException, InterruptedException {
-        Process sync = new ProcessBuilder("sync", "-f", home.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(Redirect.DISCARD)
-                .start();
-        if (sync.waitFor() != 0) {
+        if (ChildProcess.run("sync", "-f", home.toString()).status() != 0) {
             throw new IOException("cannot sync the unpacked files to disk");
         }
     }
@@ -368,13 +365,12 @@ final class LocalVersions implements SkepVersions {
             try (OutputStream out = Files.newOutputStream(file)) {
                 archive.writeTo(out);
             }
-            Process tar = new ProcessBuilder(
+            Process tar = ChildProcess.start(new ProcessBuilder(
                             "tar", "-xz", "-f", "-", "-C", target.toString(), "--strip-components=1", "--no-same-owner")
                     .redirectInput(file.toFile())
-                    .redirectOutput(Redirect.DISCARD)
-                    .start();
+                    .redirectOutput(Redirect.DISCARD));
             try {
-                String error = firstLine(tar.errorReader());
+                String error = firstLine(tar.errorReader().lines());
                 if (tar.waitFor() != 0) {
                     throw invalid("it cannot be unpacked: " + error);
                 }
@@ -410,22 +406,14 @@ final class LocalVersions implements SkepVersions {
     private String runCheck(Path home) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(home.resolve("bin/skepd").toString(), "--check"));
         command.addAll(arguments);
-        Path output = directory.resolve("output");
-        ProcessBuilder builder =
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+        ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put(INSTALLED_HOME_VARIABLE, installed.home().toString());
-        Process process = builder.start();
-        process.getOutputStream().close();
         try {
-            if (!process.waitFor(CHECK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                return "skepd --check timed out";
-            }
-            try (BufferedReader lines = Files.newBufferedReader(output, StandardCharsets.ISO_8859_1)) {
-                return firstLine(lines);
-            }
-        } finally {
-            process.destroyForcibly();
-            Files.delete(output);
+            return firstLine(ChildProcess.run(builder, new byte[0], CHECK_TIMEOUT)
+                    .output()
+                    .lines());
+        } catch (TimeoutException _) {
+            return "skepd --check timed out";
         }
     }
 
@@ -433,9 +421,8 @@ final class LocalVersions implements SkepVersions {
      * Returns the first line, skipping the JVM's "Picked up" notices about option variables. Reads to the end, so that
      * the writing process never blocks.
      */
-    private static String firstLine(BufferedReader text) {
-        return text.lines()
-                .filter(line -> !line.isBlank() && !line.startsWith("Picked up "))
+    private static String firstLine(Stream<String> lines) {
+        return lines.filter(line -> !line.isBlank() && !line.startsWith("Picked up "))
                 .reduce((first, later) -> first)
                 .orElse("no output");
     }

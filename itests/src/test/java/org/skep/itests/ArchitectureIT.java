@@ -3,6 +3,10 @@ package org.skep.itests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.constantpool.MethodRefEntry;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +21,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -424,6 +429,37 @@ class ArchitectureIT {
             }
         });
         return sources;
+    }
+
+    /** {@code ProcessBuilder.start} copies the page tables of the whole daemon. */
+    @Test
+    void onlyChildProcessStartsPrograms() throws IOException {
+        Set<String> callers = new TreeSet<>();
+        for (Path source : mainSources()) {
+            if (source.toString().contains("/sdk/templates/")) {
+                continue;
+            }
+            String file = source.toString().replace("/src/main/java/", "/target/classes/");
+            Path directory = Path.of(file).getParent();
+            String classes = source.getFileName().toString().replace(".java", "{,$*}.class");
+            try (DirectoryStream<Path> compiled = Files.newDirectoryStream(directory, classes)) {
+                for (Path compiledClass : compiled) {
+                    if (startsPrograms(ClassFile.of().parse(compiledClass))) {
+                        callers.add(source.getFileName().toString());
+                    }
+                }
+            }
+        }
+
+        assertThat(callers).containsExactly("ChildProcess.java");
+    }
+
+    private static boolean startsPrograms(ClassModel compiled) {
+        return StreamSupport.stream(compiled.constantPool().spliterator(), false)
+                .anyMatch(entry -> entry instanceof MethodRefEntry method
+                        && (method.owner().asInternalName() + "."
+                                        + method.name().stringValue())
+                                .matches("java/lang/(ProcessBuilder\\.start.*|Runtime\\.exec)"));
     }
 
     @Test

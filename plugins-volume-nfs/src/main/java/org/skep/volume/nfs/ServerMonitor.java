@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.skep.api.SkepException;
 import org.skep.api.mount.MountedVolumes;
+import org.skep.api.util.ChildProcess;
 
 /** Detects servers that do not respond. Only child processes access the mounts, because a call can block. */
 final class ServerMonitor {
@@ -90,10 +91,9 @@ final class ServerMonitor {
     /** The kernel never answers {@code statfs} from its cache. */
     private static Process startProbe(Path directory) {
         try {
-            return new ProcessBuilder("stat", "-f", directory.toString())
+            return ChildProcess.start(new ProcessBuilder("stat", "-f", directory.toString())
                     .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD));
         } catch (IOException e) {
             throw SkepException.resource("VOLUME_FAILED", "cannot check " + directory + ": " + e.getMessage(), "", e);
         }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.skep.api.util.ChildProcess;
 
 /** Finds and kills the processes of process nodes. Requires Linux. */
 record NodeProcesses(Context context) {
@@ -76,8 +77,7 @@ record NodeProcesses(Context context) {
         try {
             while (stopped.addAll(find(nodes))) {
                 // Java cannot send this signal. A process that has just ended is no error.
-                Programs.run(
-                        context.timeout(), "", List.of("sh", "-c", "kill -STOP " + String.join(" ", stopped) + "; :"));
+                ChildProcess.run("sh", "-c", "kill -STOP " + String.join(" ", stopped));
             }
         } finally {
             stopped.forEach(pid -> ProcessHandle.of(Long.parseLong(pid)).ifPresent(ProcessHandle::destroyForcibly));

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.BindException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,9 +16,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.skep.api.util.ChildProcess;
 
 /** Runs each node as a skepd of the user, with its own state directory and loopback address. Requires Linux. */
 final class ProcessNodes implements Nodes {
@@ -132,7 +135,7 @@ final class ProcessNodes implements Nodes {
                 "SKEPD_OPTS",
                 "-XX:TieredStopAtLevel=1 -Dskep.cds.after=1000000000 -Djava.io.tmpdir=" + temporary + " "
                         + variables.getOrDefault("SKEPD_OPTS", ""));
-        return daemon.start();
+        return ChildProcess.start(daemon);
     }
 
     @Override
@@ -170,7 +173,7 @@ final class ProcessNodes implements Nodes {
                             match -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(match.group(1), 8))));
             if (bytes.startsWith(path + "/")) {
                 String mount = new String(bytes.getBytes(ISO_8859_1), UTF_8);
-                Programs.run(context.timeout(), "", List.of("umount", "--lazy", mount));
+                run("", List.of("umount", "--lazy", mount));
             }
         }
     }
@@ -180,7 +183,28 @@ final class ProcessNodes implements Nodes {
         List<String> command = new ArrayList<>(List.of(
                 context.program("skep"), "--state-dir", directory.resolve(node).toString()));
         command.addAll(List.of(arguments));
-        return Programs.run(context.timeout(), input, command);
+        return run(input, command);
+    }
+
+    /** Returns only the program's standard output. If the program fails, its own message is part of the error. */
+    private String run(String input, List<String> command) throws IOException, InterruptedException {
+        String name = "'" + String.join(" ", command) + "'";
+        Process process = ChildProcess.start(new ProcessBuilder(command));
+        try {
+            Future<byte[]> errors = Timeout.start(process.getErrorStream()::readAllBytes);
+            return context.timeout().call(name + " has ended", () -> {
+                try (OutputStream stream = process.getOutputStream()) {
+                    stream.write(input.getBytes(UTF_8));
+                }
+                String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+                if (process.waitFor() != 0) {
+                    throw new SandboxException(name + " failed: " + new String(errors.get(), UTF_8).strip());
+                }
+                return output;
+            });
+        } finally {
+            ChildProcess.kill(process);
+        }
     }
 
     @Override

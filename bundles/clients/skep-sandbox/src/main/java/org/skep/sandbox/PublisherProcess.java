@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.skep.api.util.ChildProcess;
 
 /** Starts, finds and kills the {@link PortPublisher} of a sandbox. */
 record PublisherProcess(Context context) {
@@ -13,7 +14,7 @@ record PublisherProcess(Context context) {
         SandboxDirectory directory = context.directory();
         directory.createPrivate(directory.resolve("exchange"));
         // macOS has no setsid, so the process also ignores the signals of the terminal.
-        List<String> command = new ArrayList<>(Programs.exists("setsid") ? List.of("setsid") : List.of());
+        List<String> command = new ArrayList<>(ChildProcess.find("setsid").isPresent() ? List.of("setsid") : List.of());
         command.addAll(List.of(
                 "sh",
                 "-c",
@@ -37,7 +38,7 @@ record PublisherProcess(Context context) {
         // Java cannot read the arguments of a process with a long command line.
         builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
         builder.environment().put("SKEP_SANDBOX_DIR", directory.path().toString());
-        Process process = builder.start();
+        Process process = ChildProcess.start(builder);
         try {
             String result = context.timeout().call("the ports are reserved", process.inputReader()::readLine);
             if (!PortPublisher.READY.equals(result)) {

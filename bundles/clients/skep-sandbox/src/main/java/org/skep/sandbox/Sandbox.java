@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.skep.api.util.ChildProcess;
 
 /** The commands for an existing sandbox. */
 final class Sandbox {
@@ -65,7 +66,7 @@ final class Sandbox {
             client.environment().remove("SKEP_STATE_DIR");
             client.environment().put("SKEP_HOST", "ssh://" + node);
             client.environment().put("SKEP_SSH_CONFIG", sshConfig());
-        } else if (Programs.exists("ssh") && Files.exists(directory.resolve("ssh_config"))) {
+        } else if (ChildProcess.find("ssh").isPresent() && Files.exists(directory.resolve("ssh_config"))) {
             line.addAll(List.of("ssh", "-F", sshConfig(), "-o", "SendEnv=SKEP_PWD", "--", node));
             // SSH joins its arguments, and the node splits them again.
             command.forEach(word -> line.add(command.size() > 1 ? quote(word) : word));
@@ -79,7 +80,7 @@ final class Sandbox {
                     directory.resolve(node).toString()));
             line.addAll(command);
         }
-        Process process = client.start();
+        Process process = ChildProcess.start(client);
         try {
             return process.waitFor();
         } catch (InterruptedException _) {

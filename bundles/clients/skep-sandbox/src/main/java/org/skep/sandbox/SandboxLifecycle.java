@@ -21,7 +21,7 @@ final class SandboxLifecycle {
 
     void start(StartOptions options) throws IOException, InterruptedException {
         List<Path> shares = ContainerCreator.resolveShares(options.shares());
-        if (!options.containers() && !Programs.isLinux()) {
+        if (!options.containers() && !isLinux()) {
             throw new SandboxException("process nodes require Linux: use 'skep-sandbox start --containers'");
         }
         Optional<Engine> engine =
@@ -180,7 +180,7 @@ final class SandboxLifecycle {
 
     private boolean hasProcesses() {
         return publisher.isRunning()
-                || (Programs.isLinux()
+                || (isLinux()
                         && !new NodeProcesses(context)
                                 .find(NodeProcesses.ALL_NODES)
                                 .isEmpty());
@@ -190,10 +190,14 @@ final class SandboxLifecycle {
         publisher.kill();
         if (objects.isPresent()) {
             objects.get().remove();
-        } else if (Programs.isLinux()) {
+        } else if (isLinux()) {
             Settings unknown = new Settings(0, Optional.empty(), "", "", 0, "");
             new ProcessNodes(context, directory.findSettings().orElse(unknown)).remove();
         }
         directory.delete();
+    }
+
+    private static boolean isLinux() {
+        return System.getProperty("os.name").equals("Linux");
     }
 }

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jline.utils.Signals;
+import org.skep.api.util.ChildProcess;
 
 /**
  * Controls the user's terminal through {@code stty}, which avoids loading a native library. The start script restores
@@ -88,10 +89,9 @@ final class LocalTerminal {
         command[0] = "stty";
         System.arraycopy(words, 0, command, 1, words.length);
         try {
-            Process process = new ProcessBuilder(command)
+            Process process = ChildProcess.start(new ProcessBuilder(command)
                     .redirectInput(ProcessBuilder.Redirect.INHERIT)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
+                    .redirectError(ProcessBuilder.Redirect.DISCARD));
             try (BufferedReader out =
                     new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.US_ASCII))) {
                 String line = out.readLine();

@@ -3,10 +3,9 @@ package org.skep.provisioning;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
+import org.skep.api.util.ChildProcess;
 
 /** The distribution that this daemon runs from. */
 record LocalDistribution(String home) {
@@ -35,9 +34,8 @@ record LocalDistribution(String home) {
 
     private static Process start(String... command) {
         try {
-            Process process = new ProcessBuilder(new ArrayList<>(List.of(command)))
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
+            Process process =
+                    ChildProcess.start(new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD));
             process.getOutputStream().close();
             return process;
         } catch (IOException e) {

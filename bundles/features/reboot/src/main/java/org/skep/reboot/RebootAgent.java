@@ -27,6 +27,7 @@ import org.skep.api.swarm.NodeResources;
 import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.Watch;
+import org.skep.api.util.ChildProcess;
 import org.skep.daemon.RebootCommand;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -132,9 +133,8 @@ public final class RebootAgent implements NodeQueryHandler<RebootAgent.Request, 
     private CompletableFuture<String> start() {
         LOG.warn("Rebooting this host for \"node reboot\"");
         try {
-            Process process = new ProcessBuilder("sh", "-c", command.line())
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
+            Process process = ChildProcess.start(
+                    new ProcessBuilder("sh", "-c", command.line()).redirectOutput(ProcessBuilder.Redirect.DISCARD));
             process.getOutputStream().close();
             return process.onExit().thenApply(RebootAgent::failure);
         } catch (IOException e) {

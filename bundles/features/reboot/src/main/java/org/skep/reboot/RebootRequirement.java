@@ -8,17 +8,18 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Optional;
-import org.skep.api.check.Program;
+import org.skep.api.util.ChildProcess;
 
 /** Finds out whether the updates of the host's packages require a reboot. */
 record RebootRequirement(Path root) {
 
     /** Debian's packages create the file. Red Hat systems have the program, which exits with 1. */
     boolean exists() throws IOException, InterruptedException {
-        Optional<Program> program = Program.find("needs-restarting");
+        Optional<Path> program = ChildProcess.find("needs-restarting");
         return Files.exists(root.resolve("run/reboot-required"))
                 || hasNewKernel()
-                || program.isPresent() && program.get().run("-r").status() == 1
+                || program.isPresent()
+                        && ChildProcess.run(program.get().toString(), "-r").status() == 1
                 || program.isEmpty() && dnfRequiresReboot();
     }
 
@@ -28,8 +29,8 @@ record RebootRequirement(Path root) {
         if (!Files.isExecutable(dnf)) {
             return false;
         }
-        Program.Result result = new Program(Path.of("env"))
-                .run("LC_ALL=C", dnf.toString(), "--disablerepo=*", "needs-restarting", "-r");
+        ChildProcess.Result result =
+                ChildProcess.run("env", "LC_ALL=C", dnf.toString(), "--disablerepo=*", "needs-restarting", "-r");
         if (result.status() != 0 && !result.output().contains("Reboot is required")) {
             throw new IOException(
                     "dnf needs-restarting, which needs the package dnf-plugins-core or dnf5-plugins, failed: "

@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.skep.api.check.Program;
 import org.skep.api.file.DirectoryTree;
 import org.skep.api.file.IoReasons;
+import org.skep.api.util.ChildProcess;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -206,9 +206,8 @@ final class Haproxy {
     }
 
     static String findProgram(String searchPath) throws IOException {
-        return Program.find("haproxy", searchPath)
+        return ChildProcess.find("haproxy", searchPath)
                 .orElseThrow(() -> new IOException("haproxy is missing (package haproxy, version 2.6 or later)"))
-                .file()
                 .toString();
     }
 
@@ -254,7 +253,7 @@ final class Haproxy {
                 .redirectOutput(files.log().toFile())
                 .redirectErrorStream(true);
         builder.environment().clear();
-        Process process = builder.start();
+        Process process = ChildProcess.start(builder);
         if (!process.waitFor(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             process.destroyForcibly();
             throw new IOException("HAProxy did not start within " + START_TIMEOUT.toSeconds() + " s");

@@ -1,7 +1,6 @@
 package org.skep.ingress.proxy;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -10,8 +9,8 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.check.Finding;
 import org.skep.api.check.HostCheck;
-import org.skep.api.check.Program;
 import org.skep.api.network.SwarmNetworks;
+import org.skep.api.util.ChildProcess;
 
 /** Checks that this host can serve routes. */
 @Component
@@ -44,7 +43,7 @@ public final class HaproxyCheck implements HostCheck {
     public List<Finding> run() throws InterruptedException {
         try {
             String program = Haproxy.findProgram(Haproxy.defaultSearchPath());
-            Program.Result version = new Program(Path.of(program)).run("-v");
+            ChildProcess.Result version = ChildProcess.run(program, "-v");
             if (version.status() != 0) {
                 throw new IOException(program + " -v exits with status " + version.status());
             }

@@ -1,6 +1,5 @@
 package org.skep.overlay.host;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.NetworkInterface;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
@@ -33,7 +31,7 @@ public final class LinuxHostSystem implements HostSystem {
     private static final int MAX_REASON_LENGTH = 300;
 
     /** Network tools are installed here, and the daemon's PATH may omit these directories. */
-    private static final List<String> SBIN_DIRECTORIES = List.of("/usr/sbin", "/sbin");
+    private static final String SBIN_DIRECTORIES = "/usr/sbin:/sbin";
 
     /** The engine uses the second file if the first one points to a local resolver. */
     private static final List<Path> RESOLV_CONF_FILES =
@@ -43,12 +41,7 @@ public final class LinuxHostSystem implements HostSystem {
 
     @Override
     public Optional<Path> findProgram(String name) {
-        String path = System.getenv().getOrDefault("PATH", "");
-        return Stream.concat(Arrays.stream(path.split(File.pathSeparator)), SBIN_DIRECTORIES.stream())
-                .filter(directory -> !directory.isEmpty())
-                .map(directory -> Path.of(directory, name))
-                .filter(Files::isExecutable)
-                .findFirst();
+        return ChildProcess.find(name).or(() -> ChildProcess.find(name, SBIN_DIRECTORIES));
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.skep.api.file.IoReasons;
+import org.skep.api.util.ChildProcess;
 
 /**
  * The user's OpenSSH configuration. MINA's parser is not used, because that parser supports neither {@code Include} nor
@@ -153,9 +154,7 @@ public record SshConfig(UserAccount account, Optional<Path> file) {
     }
 
     private boolean succeeds(String command) throws IOException {
-        Process process = account.shell(command)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start();
+        Process process = ChildProcess.start(account.shell(command).redirectOutput(ProcessBuilder.Redirect.DISCARD));
         process.getOutputStream().close();
         try {
             return process.waitFor() == 0;

@@ -40,6 +40,7 @@ import org.apache.sshd.common.signature.SignatureFactoriesManager;
 import org.apache.sshd.common.util.net.SshdSocketAddress;
 import org.apache.sshd.core.CoreModuleProperties;
 import org.skep.access.keys.JdkEd25519;
+import org.skep.api.util.ChildProcess;
 import org.skep.client.terminal.Prompter;
 
 /** Opens SSH connections with the user's OpenSSH configuration, keys and known hosts. */
@@ -124,7 +125,7 @@ public final class SshDialer implements AutoCloseable {
         if (command.isEmpty()) {
             return new InetSocketAddress(host.hostName(), host.port());
         }
-        Process proxy = host.account().shell(host.expand(command.get())).start();
+        Process proxy = ChildProcess.start(host.account().shell(host.expand(command.get())));
         return ProxyBridge.open(proxy.getInputStream(), proxy.getOutputStream());
     }
 

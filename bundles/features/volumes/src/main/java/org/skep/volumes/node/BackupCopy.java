@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.agent.request.VolumeReporter;
-import org.skep.agent.volume.HelperProcess;
 import org.skep.agent.volume.StagingDirectory;
 import org.skep.api.file.DirectoryTree;
+import org.skep.api.util.ChildProcess;
 
 /**
  * The local copy of a volume that a backup uploads. The copy is beside the volume's directory, so that reflinks are
@@ -101,10 +101,13 @@ record BackupCopy(Path volume) {
         Path errors = root().resolve("errors");
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(errors.toFile());
         builder.environment().put("LC_ALL", "C");
-        try (HelperProcess process = new HelperProcess(builder)) {
+        Process process = ChildProcess.start(builder);
+        try {
             if (process.waitFor() == 0) {
                 return Optional.empty();
             }
+        } finally {
+            ChildProcess.kill(process);
         }
         try (Stream<String> lines = Files.lines(errors, StandardCharsets.ISO_8859_1)) {
             return Optional.of(lines.findFirst().orElse(command.get(0) + " failed"));

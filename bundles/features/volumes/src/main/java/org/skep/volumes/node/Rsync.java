@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
-import org.skep.api.check.Program;
+import org.skep.api.util.ChildProcess;
 
 /** Builds rsync commands. The sender and the receiver of a move exchange data on their standard streams. */
 final class Rsync {
@@ -76,7 +76,7 @@ final class Rsync {
 
     /** @param searchPath a list of directories, as in {@code PATH} */
     static void requireInstalled(String searchPath) {
-        if (Program.find("rsync", searchPath).isEmpty()) {
+        if (ChildProcess.find("rsync", searchPath).isEmpty()) {
             throw SkepException.state("RSYNC_MISSING", "rsync is not installed", "install the package rsync");
         }
     }

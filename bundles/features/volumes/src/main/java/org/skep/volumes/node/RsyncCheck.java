@@ -1,5 +1,6 @@
 package org.skep.volumes.node;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
@@ -7,7 +8,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.check.Finding;
 import org.skep.api.check.HostCheck;
-import org.skep.api.check.Program;
+import org.skep.api.util.ChildProcess;
 import org.skep.control.server.ManagerStore;
 import org.skep.protocol.VolumeLocations;
 import org.skep.store.Store;
@@ -42,9 +43,9 @@ public final class RsyncCheck implements HostCheck {
 
     @Override
     public List<Finding> run() throws InterruptedException {
-        Optional<Program> rsync = Program.find("rsync");
+        Optional<Path> rsync = ChildProcess.find("rsync");
         Optional<String> problem = rsync.isPresent()
-                ? rsync.get().checkVersion("--version", MIN_VERSION)
+                ? ChildProcess.checkVersion(rsync.get(), "--version", MIN_VERSION)
                 : Optional.of("rsync is not installed");
         return problem.stream()
                 .map(text -> Finding.error(

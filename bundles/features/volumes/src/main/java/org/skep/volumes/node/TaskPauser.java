@@ -17,6 +17,7 @@ import java.util.function.BinaryOperator;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
 import org.skep.api.runtime.ProcessTree;
+import org.skep.api.util.ChildProcess;
 import org.skep.protocol.value.GoDuration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -138,7 +139,7 @@ final class TaskPauser {
             command.addAll(pids);
             ProcessBuilder builder = new ProcessBuilder(command);
             builder.environment().put("LC_ALL", "C");
-            return builder.start();
+            return ChildProcess.start(builder);
         }
     }
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -18,7 +19,6 @@ import java.util.concurrent.Future;
 import org.skep.agent.request.VolumeDirectories;
 import org.skep.agent.support.DependencyUnavailableException;
 import org.skep.agent.support.InterruptibleWork;
-import org.skep.agent.volume.HelperProcess;
 import org.skep.agent.volume.MarkerFile;
 import org.skep.agent.volume.NodeVolumes;
 import org.skep.agent.volume.StagingDirectory;
@@ -26,6 +26,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.file.DirectoryTree;
 import org.skep.api.file.IoReasons;
+import org.skep.api.util.ChildProcess;
 import org.skep.protocol.Times;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ToNode;
@@ -153,10 +154,11 @@ final class VolumeTransferSession implements MessageSink<ToNode> {
 
     /** Other threads serve the streams, because a thread that reads from a process cannot be interrupted. */
     private void copy(ProcessBuilder command) throws IOException, InterruptedException {
-        try (HelperProcess rsync = new HelperProcess(command)) {
-            Future<String> error = blockingExecutor.submit(rsync::firstError);
-            Future<?> writer = blockingExecutor.submit(() -> writeInput(rsync.input()));
-            Future<?> reader = blockingExecutor.submit(() -> readOutput(rsync.output()));
+        Process rsync = ChildProcess.start(command);
+        try {
+            Future<String> error = blockingExecutor.submit(() -> firstError(rsync));
+            Future<?> writer = blockingExecutor.submit(() -> writeInput(rsync.getOutputStream()));
+            Future<?> reader = blockingExecutor.submit(() -> readOutput(rsync.getInputStream()));
             try {
                 int status = rsync.waitFor();
                 writer.cancel(true);
@@ -176,7 +178,17 @@ final class VolumeTransferSession implements MessageSink<ToNode> {
                 writer.cancel(true);
                 reader.cancel(true);
             }
+        } finally {
+            ChildProcess.kill(rsync);
         }
+    }
+
+    /** Reads the standard error to its end, and returns the first line that is not blank. */
+    private static String firstError(Process process) {
+        return process.errorReader(StandardCharsets.UTF_8)
+                .lines()
+                .map(String::strip)
+                .reduce("", (first, later) -> first.isEmpty() ? later : first);
     }
 
     private Void writeInput(OutputStream rsync) throws IOException, InterruptedException {

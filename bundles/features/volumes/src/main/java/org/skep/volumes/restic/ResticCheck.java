@@ -1,5 +1,6 @@
 package org.skep.volumes.restic;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
@@ -7,7 +8,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.check.Finding;
 import org.skep.api.check.HostCheck;
-import org.skep.api.check.Program;
+import org.skep.api.util.ChildProcess;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.protocol.Names;
@@ -37,9 +38,9 @@ public final class ResticCheck implements HostCheck {
 
     @Override
     public List<Finding> run() throws InterruptedException {
-        Optional<Program> restic = Program.find("restic");
+        Optional<Path> restic = ChildProcess.find("restic");
         Optional<String> problem = restic.isPresent()
-                ? restic.get().checkVersion("version", "0.14.0")
+                ? ChildProcess.checkVersion(restic.get(), "version", "0.14.0")
                 : Optional.of("restic is not installed");
         return problem.stream()
                 .map(text -> Finding.error(

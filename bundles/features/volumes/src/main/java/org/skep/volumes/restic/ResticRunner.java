@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
+import org.skep.api.util.ChildProcess;
 import org.skep.api.util.Threads;
 import org.skep.protocol.volume.StoredBackupTarget;
 
@@ -75,9 +76,7 @@ public final class ResticRunner {
             return OptionalInt.of(process.exitValue());
         } finally {
             if (process.isAlive()) {
-                List<ProcessHandle> children = process.descendants().toList();
-                process.destroyForcibly();
-                children.forEach(ProcessHandle::destroyForcibly);
+                ChildProcess.kill(process);
                 // The caller may delete files that restic writes.
                 process.onExit().join();
             }
@@ -107,7 +106,7 @@ public final class ResticRunner {
         // If skepd is killed, the next progress message ends restic with SIGPIPE.
         environment.put("RESTIC_PROGRESS_FPS", "2");
         try {
-            return withoutOomProtection(builder.start());
+            return withoutOomProtection(ChildProcess.start(builder));
         } catch (IOException e) {
             throw SkepException.resource(
                     "RESTIC_MISSING",

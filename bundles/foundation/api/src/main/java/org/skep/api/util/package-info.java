@@ -1,5 +1,5 @@
 /** Small helpers that Skep and its plug-ins share. */
-@Version("0.7.0")
+@Version("0.8.0")
 @Export
 package org.skep.api.util;
 

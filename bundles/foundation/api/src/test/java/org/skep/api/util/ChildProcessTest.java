@@ -3,10 +3,15 @@ package org.skep.api.util;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.File;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +41,116 @@ class ChildProcessTest {
     @Test
     void returnsTheResultOfAProgramThatIgnoresItsInput() throws Exception {
         assertThat(run("echo no; exit 1", "x".repeat(1 << 20), TIMEOUT)).isEqualTo(new ChildProcess.Result(1, "no\n"));
+    }
+
+    @Test
+    void returnsWhileADaemonOfTheProgramKeepsTheOutputOpen() throws Exception {
+        ChildProcess.Result result = run("sleep 600 & echo $!", "", TIMEOUT);
+
+        ProcessHandle daemon =
+                ProcessHandle.of(Long.parseLong(result.output().strip())).orElseThrow();
+        assertThat(daemon.destroyForcibly()).isTrue();
+    }
+
+    @Test
+    void timeoutAlsoAppliesWhileTheProgramDoesNotReadItsInput() {
+        assertThatThrownBy(() -> run("sleep 600", "x".repeat(1 << 20), Duration.ofMillis(50)))
+                .isInstanceOf(TimeoutException.class);
+    }
+
+    @Test
+    void passesArgumentsVariablesAndTheDirectoryUnchanged() throws Exception {
+        ProcessBuilder builder = new ProcessBuilder(
+                        "sh", "-c", "printf '%s|' \"$@\" \"$V\" \"$HOME\"; pwd -P", "sh", "", "a b", "é\n$x")
+                .directory(directory.toFile());
+        builder.environment().clear();
+        builder.environment().put("V", "a=ü");
+
+        assertThat(ChildProcess.run(builder, new byte[0], TIMEOUT).output())
+                .isEqualTo("|a b|é\n$x|a=ü||" + directory.toRealPath() + "\n");
+    }
+
+    @Test
+    void programInheritsNoOpenFileAndNoBlockedSignal() throws Exception {
+        try (var _ = Files.newOutputStream(directory.resolve("lock"))) {
+            assertThat(run("ls /proc/$$/fd; true", "", TIMEOUT).output()).isEqualTo("0\n1\n2\n");
+        }
+        assertThat(ChildProcess.run("grep", "SigBlk", "/proc/self/status").output())
+                .matches("SigBlk:\\s0+\n");
+    }
+
+    @Test
+    void redirectsToFiles() throws Exception {
+        Path input = Files.writeString(directory.resolve("input"), "in");
+        Path output = Files.writeString(directory.resolve("output"), "a longer text");
+        Path errors = Files.writeString(directory.resolve("errors"), "first ");
+
+        Process process = ChildProcess.start(new ProcessBuilder("sh", "-c", "cat; printf second >&2")
+                .redirectInput(input.toFile())
+                .redirectOutput(output.toFile())
+                .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile())));
+
+        assertThat(process.waitFor()).isZero();
+        assertThat(output).hasContent("in");
+        assertThat(errors).hasContent("first second");
+        assertThat(process.getInputStream()).isEmpty();
+    }
+
+    @Test
+    void statusOfAKilledProgramNamesTheSignal() throws Exception {
+        Process process = ChildProcess.start(new ProcessBuilder("sleep", "600"));
+        assertThat(process.waitFor(0, TimeUnit.SECONDS)).isFalse();
+
+        process.destroy();
+
+        assertThat(process.onExit().get().exitValue()).isEqualTo(128 + 15);
+    }
+
+    @Test
+    void endedProgramKeepsItsOutputButNoPipe() throws Exception {
+        Process process =
+                ChildProcess.start(new ProcessBuilder("sh", "-c", "cd /proc/$$/fd; readlink 0 1 2; printf error >&2"));
+        process.waitFor();
+        List<String> pipes = process.inputReader().lines().toList();
+        assertThat(pipes).hasSize(3).allMatch(pipe -> pipe.startsWith("pipe:"));
+
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (pipes.stream().anyMatch(openFiles()::contains)) {
+            assertThat(System.nanoTime() - deadline).isNegative();
+        }
+        assertThat(process.getErrorStream()).hasContent("error");
+    }
+
+    private String openFiles() throws Exception {
+        return run("ls -l /proc/$PPID/fd", "", TIMEOUT).output();
+    }
+
+    @Test
+    void failedStartNamesTheProgramAndTheCause() {
+        assertThatThrownBy(() -> ChildProcess.run("no-such-program"))
+                .isInstanceOf(IOException.class)
+                .hasMessageContainingAll("no-such-program", "No such file or directory");
+        assertThatThrownBy(() -> ChildProcess.start(new ProcessBuilder("true").directory(new File("/missing"))))
+                .isInstanceOf(IOException.class)
+                .hasMessageContainingAll("true", "/missing");
+        assertThatThrownBy(() -> ChildProcess.run("echo", "a\0b")).isInstanceOf(IOException.class);
+    }
+
+    private Optional<String> checkVersion(String script) throws Exception {
+        // The shell reads the script, because a file that was just written may not be executable yet.
+        Path file = Files.writeString(directory.resolve("restic"), script);
+        return ChildProcess.checkVersion(ChildProcess.find("sh").orElseThrow(), file.toString(), "0.14.0");
+    }
+
+    @Test
+    void comparesVersionsAsNumbers() throws Exception {
+        assertThat(checkVersion("echo restic 0.14.0 compiled with go1.9.8")).isEmpty();
+        assertThat(checkVersion("echo restic 0.9.6"))
+                .hasValueSatisfying(
+                        problem -> assertThat(problem).endsWith("has version 0.9.6, but 0.14.0 is required"));
+        assertThat(checkVersion("exit 3"))
+                .hasValueSatisfying(problem -> assertThat(problem).endsWith("exits with status 3"));
+        assertThat(ChildProcess.find("no-such-program")).isEmpty();
     }
 
     @Test

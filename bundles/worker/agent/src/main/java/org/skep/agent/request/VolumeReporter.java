@@ -1,7 +1,6 @@
 package org.skep.agent.request;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -11,10 +10,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.skep.agent.task.TaskAttachments;
 import org.skep.agent.volume.DiskUsageCache;
-import org.skep.agent.volume.HelperProcess;
 import org.skep.agent.volume.ModificationTimes;
 import org.skep.agent.volume.NodeVolumes;
 import org.skep.api.SkepException;
+import org.skep.api.util.ChildProcess;
 import org.skep.protocol.Times;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeQuery;
@@ -25,7 +24,8 @@ import org.slf4j.LoggerFactory;
 /** Answers a manager's questions about the data of volumes. */
 public record VolumeReporter(TaskAttachments attachments, DiskUsageCache sizes) {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeReporter.class);
-    private static final Pattern DU_TOTAL = Pattern.compile("^(\\d+)\\s");
+    /** Matches the last line, which follows any errors. */
+    private static final Pattern DU_TOTAL = Pattern.compile("(?m)^(\\d+)\\t.*\\n\\z");
 
     public VolumeReporter(TaskAttachments attachments) {
         this(attachments, new DiskUsageCache(VolumeReporter::diskUsage, InstantSource.system()));
@@ -97,12 +97,10 @@ public record VolumeReporter(TaskAttachments attachments, DiskUsageCache sizes) 
 
     /** Java reports only the length of a file, which includes the holes that a move preserves. */
     public static OptionalLong diskUsage(Path directory) throws InterruptedException {
-        ProcessBuilder command =
-                new ProcessBuilder("du", "-sk", directory.toString()).redirectError(ProcessBuilder.Redirect.DISCARD);
-        try (HelperProcess du = new HelperProcess(command)) {
+        try {
             // The status is ignored: du also fails if a task deletes a file meanwhile, and still prints the total.
-            du.waitFor();
-            Matcher total = DU_TOTAL.matcher(new String(du.output().readAllBytes(), StandardCharsets.UTF_8));
+            Matcher total = DU_TOTAL.matcher(
+                    ChildProcess.run("du", "-sk", directory.toString()).output());
             return total.find() ? OptionalLong.of(Long.parseLong(total.group(1)) << 10) : OptionalLong.empty();
         } catch (IOException e) {
             LOG.debug("cannot run du for {}: {}", directory, e.getMessage());

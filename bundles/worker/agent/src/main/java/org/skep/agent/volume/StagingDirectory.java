@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.file.DirectoryTree;
 import org.skep.api.file.DurableFile;
+import org.skep.api.util.ChildProcess;
 
 /**
  * The directory that receives the data of a volume during a move or a restore. It is beside the volume's directory, so
@@ -132,10 +133,9 @@ public record StagingDirectory(Path volume, Path path) {
 
     /** Writes the directory's file system to disk. */
     public static void flush(Path directory) throws IOException, InterruptedException {
-        try (HelperProcess sync = new HelperProcess(new ProcessBuilder("sync", "-f", directory.toString()))) {
-            if (sync.waitFor() != 0) {
-                throw new IOException(sync.firstError());
-            }
+        ChildProcess.Result sync = ChildProcess.run("sync", "-f", directory.toString());
+        if (sync.status() != 0) {
+            throw new IOException(sync.output().strip());
         }
     }
 }

@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.file.DurableFile;
+import org.skep.api.util.ChildProcess;
 
 /**
  * Runs the helper scripts that start tasks, health checks and exec commands, and sends signals. The scripts let tasks
@@ -74,22 +74,12 @@ final class SupervisorScripts {
             throw SkepException.resource("START_FAILED", "the task cannot be started: " + e.getMessage(), "", e);
         } catch (InterruptedException e) {
             // If the task has started, leave it running: the caller that interrupted this thread stops the task next.
+            // A script that hangs, for example on a network file system, could start the task after its removal.
             if (!directory.hasRun()) {
-                killTree(process);
+                ChildProcess.kill(process);
             }
             throw e;
         }
-    }
-
-    /**
-     * Kills a start script that hangs, for example on a network file system. The script could otherwise start the task
-     * after the task is removed.
-     */
-    private static void killTree(Process process) {
-        List<ProcessHandle> all =
-                Stream.concat(process.children(), process.descendants()).toList();
-        all.forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
     }
 
     /** Runs a health check command in the task's environment. */
@@ -127,11 +117,10 @@ final class SupervisorScripts {
 
     private static Process launch(List<String> command, ProcessBuilder.Redirect input, ProcessBuilder.Redirect output) {
         try {
-            return new ProcessBuilder(command)
+            return ChildProcess.start(new ProcessBuilder(command)
                     .redirectInput(input)
                     .redirectOutput(output)
-                    .redirectError(DISCARD)
-                    .start();
+                    .redirectError(DISCARD));
         } catch (IOException e) {
             throw SkepException.resource(
                     "PROCESS_LAUNCH_FAILED",

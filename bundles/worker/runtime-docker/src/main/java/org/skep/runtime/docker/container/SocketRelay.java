@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import org.skep.api.util.ChildProcess;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,9 +43,9 @@ public final class SocketRelay {
         }
         try (InputStream script = SocketRelay.class.getResourceAsStream("socket-relay.pl")) {
             String source = new String(script.readAllBytes(), StandardCharsets.UTF_8);
-            Process starter = new ProcessBuilder("perl", "-e", source, socket.toString(), apiSocket.toString())
-                    .redirectErrorStream(true)
-                    .start();
+            Process starter =
+                    ChildProcess.start(new ProcessBuilder("perl", "-e", source, socket.toString(), apiSocket.toString())
+                            .redirectErrorStream(true));
             starter.getOutputStream().close();
             String output = new String(starter.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (!isListening()) {

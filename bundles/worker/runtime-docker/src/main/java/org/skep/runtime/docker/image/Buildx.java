@@ -22,7 +22,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.file.DirectoryTree;
 import org.skep.api.file.IoReasons;
@@ -30,6 +29,7 @@ import org.skep.api.file.TmpfsLocations;
 import org.skep.api.node.EngineAddress;
 import org.skep.api.runtime.ImageBuild;
 import org.skep.api.text.Secrecy;
+import org.skep.api.util.ChildProcess;
 
 /**
  * Builds images with the engine's BuildKit, through the program {@code docker-buildx}.
@@ -52,14 +52,9 @@ record Buildx(Path program, EngineAddress engine, JsonNode proxies) {
 
     /** Searches the {@code PATH} and the plug-in directories of the Docker CLI. */
     static Optional<Path> find() {
-        return Stream.of(
-                        Stream.of(System.getenv().getOrDefault("PATH", "").split(":")),
-                        Stream.of(System.getProperty("user.home") + "/.docker/cli-plugins"),
-                        PLUGIN_DIRECTORIES.stream())
-                .flatMap(directories -> directories)
-                .map(directory -> Path.of(directory, "docker-buildx"))
-                .filter(file -> file.isAbsolute() && Files.isExecutable(file))
-                .findFirst();
+        String plugins =
+                System.getProperty("user.home") + "/.docker/cli-plugins:" + String.join(":", PLUGIN_DIRECTORIES);
+        return ChildProcess.find("docker-buildx").or(() -> ChildProcess.find("docker-buildx", plugins));
     }
 
     /** Only the classic builder can attach build steps to a network that a user has created. */
@@ -89,7 +84,7 @@ record Buildx(Path program, EngineAddress engine, JsonNode proxies) {
                                 "BUILDX_GIT_INFO", "false",
                                 // The engine has the proxies and certificates that a registry needs.
                                 "BUILDKIT_NO_CLIENT_TOKEN", "true"));
-                run(builder.start(), build, output);
+                run(ChildProcess.start(builder), build, output);
             } finally {
                 DirectoryTree.delete(directory);
             }
