@@ -14,7 +14,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,23 +35,31 @@ class ComposeIT {
 
     private final int port = FreePort.next();
     private Path project;
-    private SkepNode node;
 
-    @BeforeEach
-    void start() throws IOException {
-        project = Files.createDirectory(parent.resolve("skeptest"));
+    private static SkepNode node;
+
+    @BeforeAll
+    static void start() {
         node = new SkepNode(Distribution.workDirectory("compose").resolve("state"), "--runtime", "docker");
         node.start();
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @BeforeEach
+    void createSwarm() throws IOException {
+        project = Files.createDirectory(parent.resolve("skeptest"));
         node.init();
     }
 
     @AfterEach
-    void stop() {
-        if (node != null) {
-            compose("down", "-v");
-            node.close();
-            ProcessRunner.run(List.of("docker", "rmi", "-f", "skeptest-web"));
-        }
+    void leaveSwarm() {
+        compose("down", "-v");
+        node.leave();
+        ProcessRunner.run(List.of("docker", "rmi", "-f", "skeptest-web"));
     }
 
     private List<String> composeCommand(String... arguments) {

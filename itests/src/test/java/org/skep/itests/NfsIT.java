@@ -39,7 +39,6 @@ class NfsIT {
     }
 
     @Test
-    @LongTest
     void taskLosesNoWritesAndBlocksNothingElseWhileItsServerFails() throws IOException {
         Path scratch = Distribution.workDirectory("nfs-faults");
 

@@ -10,7 +10,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.testing.Requires;
-import org.skep.itests.LongTest;
 import org.skep.itests.cluster.support.MigratingStack;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
@@ -20,7 +19,6 @@ import org.skep.itests.hosts.VirtualHosts;
  * hosts use the engine on the {@code PATH}.
  */
 @Requires(POSTGRESQL)
-@LongTest
 class MigrationIT {
     @RegisterExtension
     static final VirtualHosts hosts = VirtualHosts.of(3).withEngines();

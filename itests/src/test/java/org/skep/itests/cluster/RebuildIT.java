@@ -23,7 +23,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.file.DirectoryTree;
 import org.skep.api.testing.Requires;
 import org.skep.itests.Distribution;
-import org.skep.itests.LongTest;
 import org.skep.itests.cluster.support.S3Server;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.BackgroundProcess;
@@ -35,7 +34,6 @@ import org.skep.itests.hosts.VirtualHosts;
  * The backup also has a failed update, and a volume that is named after its host.
  */
 @Requires({BUILDX, HAPROXY, OPENSSL, RESTIC, SEAWEEDFS, POSTGRESQL, PSYCOPG})
-@LongTest
 class RebuildIT {
 
     @RegisterExtension

@@ -2,6 +2,7 @@ package org.skep.itests.cluster;
 
 import org.junit.jupiter.api.TestInstance;
 import org.skep.itests.cluster.support.SwarmFixture;
+import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /**
@@ -17,6 +18,14 @@ abstract class SharedSwarmCases {
     SharedSwarmCases(VirtualHosts hosts, SwarmFixture swarm) {
         this.hosts = hosts;
         this.swarm = swarm;
+    }
+
+    /** Joins a host, unless an earlier class has joined the host. */
+    void requireWorker(VirtualHost host) {
+        if (!swarm.workers().contains(host)) {
+            swarm.joinWorker(host);
+            swarm.awaitHealthy();
+        }
     }
 
     /** Runs steps that restart daemons whose tasks must stay. On a busy machine, a restart exceeds the default period. */

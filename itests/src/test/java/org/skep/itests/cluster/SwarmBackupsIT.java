@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.testing.Requires;
-import org.skep.itests.LongTest;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.cluster.support.WebhookReceiver;
@@ -22,7 +21,6 @@ import org.skep.itests.hosts.VirtualHosts;
 
 /** Backups of a whole swarm with failures, retention, the restore of a stack, a rehearsal and a returning host. */
 @Requires(RESTIC)
-@LongTest
 class SwarmBackupsIT {
 
     @RegisterExtension

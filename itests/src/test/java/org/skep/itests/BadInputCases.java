@@ -2,8 +2,6 @@ package org.skep.itests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -12,17 +10,18 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 import org.skep.itests.ProcessRunner.Result;
 
 /** Invalid input produces a one-line error on stderr that names the invalid value, and changes nothing. */
-class BadInputIT {
+abstract class BadInputCases extends SharedNodeCases {
 
     /** Lists the state that a rejected command must not change. Omits replica counts, which change independently. */
     private static final String LIST_STATE =
             "service ls --format '{{.ID}} {{.Name}} {{.Mode}} {{.Image}} {{.Ports}}'; volume ls --format json";
 
-    private static SkepNode node;
+    BadInputCases(SkepNode node) {
+        super(node);
+    }
 
     @BeforeAll
-    static void start() {
-        node = SkepNode.started("bad");
+    void start() {
         beforeInit();
         node.init();
         node.skep("service", "create", "-d", "--name", "taken", "any", "sleep", "1000")
@@ -31,15 +30,12 @@ class BadInputIT {
     }
 
     @AfterAll
-    static void stop() throws IOException {
-        try (SkepNode last = node) {
-            assertThat(Files.readString(last.stateDir().resolve("log/skepd.log")))
-                    .doesNotContain("NullPointerException");
-        }
+    void checkLog() {
+        assertThat(node.log()).contains(" ready: ").doesNotContain("NullPointerException");
     }
 
     /** Runs first, before the node is part of a swarm. */
-    private static void beforeInit() {
+    private void beforeInit() {
         List.of(
                         "node ls",
                         "node promote self",
@@ -65,7 +61,7 @@ class BadInputIT {
         assertRejected("swarm join --token SWMTKN-1-x-y 127.0.0.1:1", "join token");
     }
 
-    private static void assertRejected(String line, String expectedText) {
+    private void assertRejected(String line, String expectedText) {
         Result result = node.skep(line);
         assertThat(result.status()).as(line).isEqualTo(1);
         assertThat(result.err().lines()).as(line).hasSize(1).first().asString().contains(expectedText);

@@ -12,11 +12,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.testing.Program;
 import org.skep.api.testing.Requires;
-import org.skep.itests.LongTest;
 import org.skep.itests.ProcessRunner;
 import org.skep.itests.cluster.support.S3Server;
 import org.skep.itests.cluster.support.SwarmFixture;
@@ -26,16 +25,20 @@ import org.skep.itests.hosts.VirtualHosts;
 
 /** Backs up an engine volume to S3, SFTP, REST and a directory, loses the volume's host, and restores the volume. */
 @Requires({RCLONE, RESTIC, SEAWEEDFS, SSHD})
-@LongTest
-class VolumeBackupsIT {
-
-    @RegisterExtension
-    static final VirtualHosts hosts = VirtualHosts.of(2).withEngines().withContainerdStore(2);
+abstract class VolumeBackupCases extends SharedSwarmCases {
 
     private final VirtualHost manager = hosts.get(1);
     private final VirtualHost worker = hosts.get(2);
     private final Path home = manager.home();
-    private SwarmFixture swarm;
+
+    VolumeBackupCases(VirtualHosts hosts, SwarmFixture swarm) {
+        super(hosts, swarm);
+    }
+
+    @AfterAll
+    void cleanUp() {
+        resetSwarm();
+    }
 
     @Test
     void restoresServiceAfterItsHostIsLost() throws IOException {
@@ -68,7 +71,9 @@ class VolumeBackupsIT {
             swarm.awaitRunning("db", 1, worker);
             SwarmFixture.eventually(
                     "the volume records its node",
-                    () -> swarm.skep("volume ls --format {{.Nodes}}").contains("host1"));
+                    () -> swarm.skep("volume ls -f name=data --format '{{.Name}} {{.Nodes}}'")
+                            .lines()
+                            .anyMatch(row -> row.matches("data .*host1.*")));
             swarm.skep("volume backup data --keep-last 1");
             assertThat(manager.skep("volume restore -f data").expect(1).err()).contains(snapshot, "--snapshot");
             swarm.skep("volume restore -f data --to host1 --snapshot " + snapshot);
@@ -83,9 +88,7 @@ class VolumeBackupsIT {
     }
 
     private void createService() {
-        hosts.all().forEach(host -> host.skepd().options("--runtime", "docker"));
-        swarm = SwarmFixture.of(List.of(manager), List.of(worker));
-        swarm.createSecret("password", "hunter2\n");
+        swarm.createSecret("password-line", "hunter2\n");
         swarm.createSecret("s3", S3Server.CREDENTIALS);
         swarm.skep("node update --label-add db=1 host2");
         swarm.skep("service create --detach --name db --constraint node.labels.db==1 --stop-signal KILL"
@@ -136,9 +139,9 @@ class VolumeBackupsIT {
     }
 
     private void backUpToDirectory() throws IOException {
-        Path repository = Files.createDirectory(home.resolve("backups"));
-        createTarget("directory", repository.toString());
-        swarm.skep("volume backup data --target directory");
+        Path repository = Files.createDirectory(home.resolve("plain"));
+        createTarget("plain", repository.toString());
+        swarm.skep("volume backup data --target plain");
 
         String restic = "restic --no-cache --repo " + repository.resolve("data") + " dump latest /_data/rows";
         assertThat(ProcessRunner.run(List.of(restic.split(" ")), new byte[0], Map.of("RESTIC_PASSWORD", "hunter2"))
@@ -174,6 +177,7 @@ class VolumeBackupsIT {
     }
 
     private void createTarget(String name, String repositoryAndFlags) {
-        swarm.skep("backup-target create " + name + " --password-secret password --repository " + repositoryAndFlags);
+        swarm.skep(
+                "backup-target create " + name + " --password-secret password-line --repository " + repositoryAndFlags);
     }
 }

@@ -10,8 +10,7 @@ import static org.skep.itests.cluster.support.DatabaseService.assertIntact;
 
 import java.io.IOException;
 import java.util.List;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.skep.api.testing.Requires;
@@ -24,16 +23,15 @@ import org.skep.itests.hosts.VirtualHosts;
 
 /** The short form of {@code itests/bench/run consistent-backups}: two default backups of each database. */
 @Requires({MARIADB, POSTGRESQL, RESTIC, RSYNC, SQLITE})
-class ConsistentBackupsIT {
+abstract class ConsistentBackupCases extends SharedSwarmCases {
 
-    @RegisterExtension
-    static final VirtualHosts hosts = VirtualHosts.of(1).withEngines();
+    ConsistentBackupCases(VirtualHosts hosts, SwarmFixture swarm) {
+        super(hosts, swarm);
+    }
 
-    private static SwarmFixture swarm;
-
-    @BeforeAll
-    static void createSwarm() throws IOException {
-        swarm = DatabaseService.createSwarm(hosts);
+    @AfterAll
+    void cleanUp() {
+        resetSwarm();
     }
 
     @ParameterizedTest

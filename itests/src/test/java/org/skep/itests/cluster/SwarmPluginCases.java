@@ -8,12 +8,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.itests.BundleManifests;
 import org.skep.itests.Distribution;
 import org.skep.itests.FaultyPlugin;
@@ -24,21 +23,23 @@ import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests the example plug-in on every node of a swarm. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class SwarmPluginsIT {
+abstract class SwarmPluginCases extends SharedSwarmCases {
 
     private static final String BUNDLE = "org.example.scratch";
     private static final Path JAR = Distribution.sources().resolve("examples/plugin/target/" + BUNDLE + "-1.0.0.jar");
 
-    @RegisterExtension
-    static final VirtualHosts hosts = VirtualHosts.of(4);
-
-    private static SwarmFixture swarm;
-
     private final VirtualHost lateJoiner = hosts.get(4);
 
-    @BeforeAll
-    static void createSwarm() {
-        swarm = SwarmFixture.of(hosts.all().subList(0, 3), List.of());
+    SwarmPluginCases(VirtualHosts hosts, SwarmFixture swarm) {
+        super(hosts, swarm);
+    }
+
+    @AfterAll
+    void removePlugin() {
+        SwarmFixture.eventually(
+                "the volume is unused",
+                () -> swarm.anyManager().skep("volume rm -f data").status() == 0);
+        swarm.skep("plugin rm faulty");
     }
 
     @Test
@@ -55,7 +56,6 @@ class SwarmPluginsIT {
         swarm.awaitRunning("user", 3);
 
         // A node joins later, and already has a locally installed bundle with the same name.
-        lateJoiner.skepd().start();
         lateJoiner.skep("bundle install " + JAR).expectSuccess();
         swarm.joinWorker(lateJoiner);
         SwarmFixture.eventually(
@@ -128,20 +128,20 @@ class SwarmPluginsIT {
         swarm.skep("service rm db");
     }
 
-    private static void assertRejected(String line, String reason) {
+    private void assertRejected(String line, String reason) {
         Result result = swarm.anyManager().skep(line);
         assertThat(result.status()).as(line).isEqualTo(1);
         assertThat(result.err()).contains(reason);
         assertThat(result.err().lines()).hasSize(1);
     }
 
-    private static void awaitActiveOnAllNodes() {
+    private void awaitActiveOnAllNodes() {
         SwarmFixture.eventually(
                 "the plug-in runs on all nodes",
                 () -> nodeStatuses().stream().allMatch(place -> place.matches("host\\d Running ")));
     }
 
-    private static List<String> nodeStatuses() {
+    private List<String> nodeStatuses() {
         return SwarmFixture.table(swarm.anyManager(), "plugin ps scratch", "Node", "CurrentState", "Error").stream()
                 .map(row -> String.join(" ", row))
                 .toList();

@@ -8,15 +8,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the lifecycle of a stack with the process runtime. */
-class StackIT {
+abstract class StackCases extends SharedNodeCases {
 
     private static final String COMPOSE = """
             services:
@@ -35,11 +33,8 @@ class StackIT {
     @TempDir
     Path project;
 
-    private static SkepNode node;
-
-    @BeforeAll
-    static void start() {
-        node = SkepNode.started("process");
+    StackCases(SkepNode node) {
+        super(node);
     }
 
     @BeforeEach
@@ -50,11 +45,6 @@ class StackIT {
     @AfterEach
     void leaveSwarm() {
         node.leave();
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private void writeFile(String file, String text) throws IOException {

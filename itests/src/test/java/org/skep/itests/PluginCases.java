@@ -8,24 +8,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Tests the example plug-in on a running node. */
-class PluginIT {
+abstract class PluginCases extends SharedNodeCases {
 
     private static final String NAME = "org.example.scratch";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Path JAR =
             Path.of(System.getProperty("skep.sources"), "examples/plugin/target/org.example.scratch-1.0.0.jar");
 
-    private static SkepNode node;
+    PluginCases(SkepNode node) {
+        super(node);
+    }
 
     @BeforeAll
-    static void start() {
-        node = SkepNode.started("plugin");
+    void start() {
         node.init();
     }
 
@@ -38,11 +38,6 @@ class PluginIT {
         await("the plug-in is uninstalled")
                 .atMost(TIMEOUT)
                 .until(() -> bundleState().isEmpty());
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     @Test

@@ -16,9 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.testing.FreePort;
@@ -26,15 +24,12 @@ import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 
 /** Tests services with the process runtime, which needs neither a Docker Engine nor root. */
-class ProcessServicesIT {
+abstract class ProcessServiceCases extends SharedNodeCases {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private static SkepNode node;
-
-    @BeforeAll
-    static void start() {
-        node = SkepNode.started("process");
+    ProcessServiceCases(SkepNode node) {
+        super(node);
     }
 
     @BeforeEach
@@ -45,11 +40,6 @@ class ProcessServicesIT {
     @AfterEach
     void leaveSwarm() {
         node.leave();
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     @Test

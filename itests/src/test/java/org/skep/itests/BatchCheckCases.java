@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code --check} with the shipped commands, on a node that is not in a swarm. */
-class BatchCheckIT {
+abstract class BatchCheckCases extends SharedNodeCases {
 
     /** Each line has a command, and a part of the command's error. */
     private static final String INVALID = """
@@ -44,6 +44,10 @@ class BatchCheckIT {
             secret create key                                       => missing: FILE
             """;
 
+    BatchCheckCases(SkepNode node) {
+        super(node);
+    }
+
     @Test
     void checkReportsTheErrorsOfARun(@TempDir Path directory) throws IOException {
         List<String[]> cases =
@@ -51,32 +55,30 @@ class BatchCheckIT {
         Path file = Files.write(
                 directory.resolve("invalid.skep"),
                 cases.stream().map(parts -> parts[0]).toList());
-        try (SkepNode node = SkepNode.started("batch-check")) {
-            // The node is in no swarm yet.
-            node.skepWithInput("volume ls -f dangling=true\nnetwork ls -f dangling=true\n", "--check", "-f", "-")
-                    .expectSuccess();
-            List<String> checked = node.skep("--check", "-f", file.toString())
-                    .expect(2)
-                    .err()
-                    .lines()
-                    .toList();
+        // The node is in no swarm yet.
+        node.skepWithInput("volume ls -f dangling=true\nnetwork ls -f dangling=true\n", "--check", "-f", "-")
+                .expectSuccess();
+        List<String> checked = node.skep("--check", "-f", file.toString())
+                .expect(2)
+                .err()
+                .lines()
+                .toList();
 
-            SoftAssertions.assertSoftly(softly -> {
-                for (int i = 0; i < cases.size(); i++) {
-                    String location = "line " + (i + 1) + ": ";
-                    softly.assertThat(checked.stream()
-                                    .filter(line -> line.contains(location))
-                                    .findAny()
-                                    .orElse(""))
-                            .as(cases.get(i)[0])
-                            .contains(cases.get(i)[1]);
-                }
-            });
-            assertThat(node.skep("--keep-going", "-f", file.toString()).err().lines())
-                    .filteredOn(line -> line.startsWith("Error: "))
-                    .containsExactlyElementsOf(checked.stream()
-                            .map(line -> line.replaceFirst("^Error: .*?line \\d+: ", "Error: "))
-                            .toList());
-        }
+        SoftAssertions.assertSoftly(softly -> {
+            for (int i = 0; i < cases.size(); i++) {
+                String location = "line " + (i + 1) + ": ";
+                softly.assertThat(checked.stream()
+                                .filter(line -> line.contains(location))
+                                .findAny()
+                                .orElse(""))
+                        .as(cases.get(i)[0])
+                        .contains(cases.get(i)[1]);
+            }
+        });
+        assertThat(node.skep("--keep-going", "-f", file.toString()).err().lines())
+                .filteredOn(line -> line.startsWith("Error: "))
+                .containsExactlyElementsOf(checked.stream()
+                        .map(line -> line.replaceFirst("^Error: .*?line \\d+: ", "Error: "))
+                        .toList());
     }
 }

@@ -9,28 +9,23 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.skep.itests.ProcessRunner.Result;
 
 /** Tests how the shell treats the commands of stopped bundles. */
-class StoppedBundleIT {
+abstract class StoppedBundleCases extends SharedNodeCases {
 
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final String STACK = "services: {web: {image: any, command: sleep 1000}}";
 
-    private static SkepNode node;
-
-    @BeforeAll
-    static void start() {
-        node = SkepNode.started("stopped-bundle");
-        node.init();
+    StoppedBundleCases(SkepNode node) {
+        super(node);
     }
 
-    @AfterAll
-    static void stop() {
-        node.close();
+    @BeforeAll
+    void start() {
+        node.init();
     }
 
     @Test
@@ -80,7 +75,7 @@ class StoppedBundleIT {
         }
     }
 
-    private static void assertStopped(Result result, String bundle) {
+    private void assertStopped(Result result, String bundle) {
         assertThat(result.err()).contains("'bundle start " + bundle + "'");
         assertThat(result.status()).isEqualTo(1);
     }

@@ -9,7 +9,6 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.ConfigWriters;
 import org.skep.itests.cluster.support.SwarmFixture;
@@ -18,18 +17,17 @@ import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests node promotion and demotion. */
-class RolesIT {
+abstract class RoleCases extends SharedSwarmCases {
 
     private static final int ROUNDS = Integer.getInteger("skep.promotions", 10);
 
-    @RegisterExtension
-    static final VirtualHosts hosts = VirtualHosts.of(4);
-
-    private static SwarmFixture swarm;
+    RoleCases(VirtualHosts hosts, SwarmFixture swarm) {
+        super(hosts, swarm);
+    }
 
     @BeforeAll
-    static void createSwarm() {
-        swarm = SwarmFixture.of(hosts.all().subList(0, 3), hosts.all().subList(3, 4));
+    void joinWorker() {
+        requireWorker(hosts.get(4));
     }
 
     @AfterEach
@@ -113,7 +111,7 @@ class RolesIT {
         assertLeavesAfter(follower, "node demote self", follower);
     }
 
-    private static void assertLeavesAfter(VirtualHost via, String command, VirtualHost node) {
+    private void assertLeavesAfter(VirtualHost via, String command, VirtualHost node) {
         VirtualHost other = swarm.managers().stream()
                 .filter(host -> host != node)
                 .findFirst()
@@ -180,7 +178,7 @@ class RolesIT {
         assertRejected(hosts.get(4), "node promote host4", "manager");
     }
 
-    private static void assertRejected(VirtualHost host, String command, String expectedText) {
+    private void assertRejected(VirtualHost host, String command, String expectedText) {
         List<List<String>> before = roles();
         Result result = host.skep(command);
         assertThat(result.status()).as(command + ": " + result.out()).isIn(1, 2);
@@ -191,7 +189,7 @@ class RolesIT {
     }
 
     /** Returns only the roles, because reachability may change during a test. */
-    private static List<List<String>> roles() {
+    private List<List<String>> roles() {
         return SwarmFixture.table(swarm.anyManager(), "node ls", "Hostname", "ManagerStatus").stream()
                 .map(row -> List.of(row.get(0), row.get(1).isEmpty() ? "worker" : "manager"))
                 .toList();

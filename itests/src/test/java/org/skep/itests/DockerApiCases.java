@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +24,7 @@ import org.skep.itests.ProcessRunner.Result;
 
 /** Uses the Docker CLI against a swarm with the process runtime, so no Docker Engine is involved. */
 @Requires(DOCKER_CLIENT)
-class DockerApiIT {
+abstract class DockerApiCases extends SharedNodeCases {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -53,22 +52,16 @@ class DockerApiIT {
     @TempDir
     private static Path directory;
 
-    private static SkepNode node;
+    DockerApiCases(SkepNode node) {
+        super(node);
+    }
 
     @BeforeAll
-    static void start() {
-        node = SkepNode.started("docker-api");
+    void start() {
         node.init();
     }
 
-    @AfterAll
-    static void stop() {
-        if (node != null) {
-            node.close();
-        }
-    }
-
-    private static Result docker(String... arguments) {
+    private Result docker(String... arguments) {
         List<String> command = new ArrayList<>(List.of("docker"));
         command.addAll(Arrays.asList(arguments));
         Map<String, String> environment = Map.of(
@@ -79,11 +72,11 @@ class DockerApiIT {
         return ProcessRunner.run(command, new byte[0], environment);
     }
 
-    private static String dockerOutput(String... arguments) {
+    private String dockerOutput(String... arguments) {
         return docker(arguments).expectSuccess();
     }
 
-    private static String get(String path) throws IOException {
+    private String get(String path) throws IOException {
         try (SocketChannel api =
                 SocketChannel.open(UnixDomainSocketAddress.of(node.stateDir().resolve("docker.sock")))) {
             api.write(StandardCharsets.UTF_8.encode(
@@ -92,7 +85,7 @@ class DockerApiIT {
         }
     }
 
-    private static String runningTasks(String service) {
+    private String runningTasks(String service) {
         return dockerOutput("service", "ps", "-q", "--no-trunc", "--filter", "desired-state=running", service);
     }
 

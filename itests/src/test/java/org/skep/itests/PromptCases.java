@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,18 +18,19 @@ import org.skep.api.testing.Requires;
 
 /** Tests the screens of the prompt, through OpenSSH in a real terminal. */
 @Requires({Requirement.SSH, Requirement.TMUX})
-class PromptIT {
+abstract class PromptCases extends SharedNodeCases {
 
     private static final String IMAGE = "registry.example.com/team/storefront:2026.1";
 
     @TempDir
     private static Path directory;
 
-    private static SkepNode node;
+    PromptCases(SkepNode node) {
+        super(node);
+    }
 
     @BeforeAll
-    static void start() {
-        node = SkepNode.started("prompt");
+    void start() {
         node.init();
         node.skep("service create -d --no-resolve-image --name storefront " + IMAGE + " sleep 9999;"
                         + " service create -d --no-resolve-image --name broken --restart-condition none " + IMAGE
@@ -43,12 +43,7 @@ class PromptIT {
                         .containsPattern("Running +Running"));
     }
 
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
-    private static TmuxTerminal logIn(int columns) {
+    private TmuxTerminal logIn(int columns) {
         return new TmuxTerminal(
                 directory, columns, 24, node.sshCommand("local", node.stateDir().resolve("ssh/client_key")));
     }

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,24 +25,20 @@ import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 
 /** Tests the shell at the prompt, through the OpenSSH client, through {@code skep}, and in batches. */
-class ShellIT {
+abstract class ShellCases extends SharedNodeCases {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir
     private static Path directory;
 
-    private static SkepNode node;
-
-    @BeforeAll
-    static void start() {
-        node = SkepNode.started("shell");
-        node.init();
+    ShellCases(SkepNode node) {
+        super(node);
     }
 
-    @AfterAll
-    static void stop() {
-        node.close();
+    @BeforeAll
+    void start() {
+        node.init();
     }
 
     @Test
@@ -281,7 +276,7 @@ class ShellIT {
         assertThat(out).content().hasLineCount(1);
     }
 
-    private static String skep(String... arguments) {
+    private String skep(String... arguments) {
         return String.join(" ", node.skepCommand(arguments));
     }
 
@@ -335,7 +330,7 @@ class ShellIT {
         return key;
     }
 
-    private static String typeAtPrompt(String keys) throws IOException, InterruptedException {
+    private String typeAtPrompt(String keys) throws IOException, InterruptedException {
         List<String> command =
                 new ArrayList<>(node.sshCommand("local", node.stateDir().resolve("ssh/client_key"), "-tt"));
         Path screen = Files.createTempFile(directory, "screen", "");

@@ -8,33 +8,31 @@ import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.testing.Requires;
 import org.skep.itests.Distribution;
-import org.skep.itests.LongTest;
 import org.skep.itests.ProcessRunner.Result;
+import org.skep.itests.cluster.support.DatabaseService;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** The rules for sources on real engines, with PostgreSQL. Each host mounts its own disk at one path. */
-@LongTest
 @Requires({POSTGRESQL, RSYNC, RESTIC})
-class SourcesIT {
-    @RegisterExtension
-    static final VirtualHosts hosts = VirtualHosts.of(3).withEngines();
-
+abstract class SourceCases extends SharedSwarmCases {
     private static final String DATABASE = """
             image: 'postgres:17', secrets: [password],
                 environment: {POSTGRES_USER: test, POSTGRES_PASSWORD_FILE: /run/secrets/password}\
             """;
+    private static final Pattern SERVICE_NAME = Pattern.compile("(?m)^ *(\\w+): \\{image");
     private static final String IDLE = "image: busybox, command: sleep 9999, stop_grace_period: 0s";
     private static final String ON_WORKER = "placement: {constraints: [node.role==worker]}";
 
@@ -47,22 +45,22 @@ class SourcesIT {
             rm -r $root
             """;
 
-    private static SwarmFixture swarm;
-
     private final VirtualHost manager = hosts.get(1);
 
+    SourceCases(VirtualHosts hosts, SwarmFixture swarm) {
+        super(hosts, swarm);
+    }
+
     @BeforeAll
-    static void createSwarm() {
+    void createImages() {
         String script = Distribution.sources()
                 .resolve("itests/src/test/resources/org/skep/itests/cluster/shop-images")
                 .toString();
         for (VirtualHost host : hosts.all()) {
-            host.skepd().options("--runtime", "docker");
             host.run("sh", script, "postgres", "17").expectSuccess();
             mountDisk(host);
         }
-        swarm = SwarmFixture.of(List.of(hosts.get(1)), List.of(hosts.get(2), hosts.get(3)));
-        swarm.createSecret("password", "hunter2");
+
         for (VirtualHost host : swarm.workers()) {
             host.run("sh", "-c", ADD_FILE_TO_VOLUME).expectSuccess();
         }
@@ -71,14 +69,14 @@ class SourcesIT {
     @AfterEach
     void removeServices() {
         hosts.restoreAll();
-        hosts.all().forEach(SourcesIT::mountDisk);
+        hosts.all().forEach(this::mountDisk);
         swarm.awaitHealthy();
         hosts.all().forEach(host -> swarm.skep("node update --availability active " + host.name()));
         swarm.removeAllServices();
     }
 
     @Test
-    void databaseWaitsForItsDisk() {
+    void databaseWaitsForItsDisk() throws IOException {
         String path = disk() + "/unmounted";
         deploy(
                 "boot",
@@ -97,7 +95,7 @@ class SourcesIT {
     }
 
     @Test
-    void directoryOnAnotherHostIsNotACopy() {
+    void directoryOnAnotherHostIsNotACopy() throws IOException {
         String path = disk() + "/everywhere";
         hosts.all().forEach(host -> host.run("mkdir", path).expectSuccess());
         String table = deploy(
@@ -133,9 +131,8 @@ class SourcesIT {
         awaitRow("nested_db");
 
         swarm.skep("node update --availability active " + first.name());
-        swarm.skep("backup-target create local --password-secret password --repository "
-                + Files.createDirectory(manager.home().resolve("repository")));
-        swarm.skep("volume backup nested_data --target local --mode stop");
+
+        swarm.skep("volume backup nested_data --mode stop --target " + DatabaseService.TARGET);
         awaitRow("nested_db");
         sql("nested_db", "delete from rows").expectSuccess();
         swarm.skep("volume restore -f nested_data");
@@ -143,7 +140,7 @@ class SourcesIT {
     }
 
     @Test
-    void volumeThatALaterImageAddsCoversTheSourceOnlyIfTheImageHasFilesThere() {
+    void volumeThatALaterImageAddsCoversTheSourceOnlyIfTheImageHasFilesThere() throws IOException {
         String service =
                 "app: {image: '%s', command: [sleep, '600'], init: true, volumes: ['data:/var/lib/postgresql'],"
                         + " deploy: {" + ON_WORKER + "}}";
@@ -163,7 +160,7 @@ class SourcesIT {
     }
 
     @Test
-    void databaseWithoutAMountKeepsItsDataOnlyInAnUpdate() {
+    void databaseWithoutAMountKeepsItsDataOnlyInAnUpdate() throws IOException {
         assertThat(deploy("anonymous", "db: {" + DATABASE + ", deploy: {" + ON_WORKER + "}}"))
                 .containsPattern("anonymous at /var/lib/postgresql/data.*keeps data +starts empty +starts empty");
         insertRow("anonymous_db");
@@ -178,7 +175,7 @@ class SourcesIT {
     }
 
     @Test
-    void servicesThatShareASourceAndAddedReplicasRunOnOneNode() {
+    void servicesThatShareASourceAndAddedReplicasRunOnOneNode() throws IOException {
         String path = disk() + "/shared";
         deploy("group", """
                 app: {%1$s, volumes: ['data:/d']}
@@ -192,7 +189,7 @@ class SourcesIT {
     }
 
     @Test
-    void replicasWithLogsSpreadAndFailOver() {
+    void replicasWithLogsSpreadAndFailOver() throws IOException {
         String path = disk() + "/log";
         hosts.all().forEach(host -> host.run("mkdir", path).expectSuccess());
         deploy("logs", "web: {" + IDLE + ", volumes: ['" + path + ":/log'], deploy: {replicas: 3}}");
@@ -204,7 +201,7 @@ class SourcesIT {
     }
 
     @Test
-    void replicasRunWhereTheirFileIs() {
+    void replicasRunWhereTheirFileIs() throws IOException {
         String path = disk() + "/app.conf";
         hosts.get(2).run("touch", path).expectSuccess();
 
@@ -217,7 +214,7 @@ class SourcesIT {
     }
 
     @Test
-    void membersOfAClusterHaveTheirOwnRecords() {
+    void membersOfAClusterHaveTheirOwnRecords() throws IOException {
         deploy(
                 "cluster",
                 IntStream.rangeClosed(1, 3)
@@ -232,7 +229,7 @@ class SourcesIT {
     }
 
     @Test
-    void startFirstIsReportedAsTwoWriters() {
+    void startFirstIsReportedAsTwoWriters() throws IOException {
         assertThat(deploy(
                         "order",
                         "app: {" + IDLE + ", volumes: ['data:/d'], deploy: {update_config: {order: start-first}}}"))
@@ -244,11 +241,11 @@ class SourcesIT {
         assertThat(nodesOf("order_app")).isEqualTo(before);
     }
 
-    private static String disk() {
+    private String disk() {
         return hosts.get(1).home().resolve("mount-point").toString();
     }
 
-    private static void mountDisk(VirtualHost host) {
+    private void mountDisk(VirtualHost host) {
         host.run(
                         "sh",
                         "-c",
@@ -259,11 +256,19 @@ class SourcesIT {
     }
 
     /** Returns the standard error of the deploy. */
-    private String deploy(String stack, String services) {
+    private String deploy(String stack, String services) throws IOException {
+        Path monitoring = manager.home().resolve("monitoring.yaml");
+        Files.writeString(
+                monitoring,
+                SERVICE_NAME
+                        .matcher(services)
+                        .results()
+                        .map(name -> name.group(1) + ": {deploy: {update_config: {monitor: 100ms}}}")
+                        .collect(Collectors.joining(", ", "services: {", "}")));
         Result result = manager.skepd()
                 .shell()
                 .run(
-                        "stack deploy --resolve-image never -c - " + stack,
+                        "stack deploy --resolve-image never -c - -c " + monitoring + " " + stack,
                         "services:\n  " + services + "\nvolumes: {data: {}}\nsecrets: {password: {external: true}}\n",
                         SwarmFixture.TIMEOUT);
         result.expectSuccess();
@@ -287,21 +292,21 @@ class SourcesIT {
                 () -> sql(service, "select id from rows").out().strip().equals("42"));
     }
 
-    private static List<String> nodesOf(String service) {
+    private List<String> nodesOf(String service) {
         return swarm.skep("service ps -f desired-state=running --format {{.Node}} " + service)
                 .lines()
                 .toList();
     }
 
-    private static VirtualHost hostOf(String service) {
+    private VirtualHost hostOf(String service) {
         return swarm.host(nodesOf(service).get(0));
     }
 
-    private static VirtualHost otherWorker(VirtualHost host) {
+    private VirtualHost otherWorker(VirtualHost host) {
         return hosts.get(host.number() == 2 ? 3 : 2);
     }
 
-    private static void awaitOutput(String command, String expected) {
+    private void awaitOutput(String command, String expected) {
         eventually(command + " prints " + expected, () -> swarm.skep(command).contains(expected));
     }
 }
