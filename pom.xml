@@ -104,7 +104,7 @@
     <!-- Test JVMs run for seconds, so they start quickly instead of optimizing. -->
     <argLine>-XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:MetaspaceSize=128m --enable-native-access=ALL-UNNAMED ${test.jit}</argLine>
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
-    <!-- For modules whose tests derive keys or encrypt megabytes. bin/skepd explains the options. -->
+    <!-- For modules whose tests derive keys, encrypt megabytes or run for minutes. bin/skepd explains the options. -->
     <test.jit.optimizing>
       -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000
       -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000
@@ -118,7 +118,7 @@
 
     <!-- The following values make "verify" fast and independent of the machine. The profile "full" changes them. -->
     <!-- JUnit's tag expressions for *Test and *IT. See docs/internals/testing.md. -->
-    <skep.test.tags>basic | !requirements</skep.test.tags>
+    <skep.test.tags>basic | !(requirements | slow)</skep.test.tags>
     <skep.it.tags>basic</skep.it.tags>
     <!-- The numbers of random runs -->
     <skep.histories>100</skep.histories>

@@ -11,6 +11,10 @@
   <artifactId>org.skep.backup.file</artifactId>
   <name>Skep: backup files</name>
 
+  <properties>
+    <test.jit>${test.jit.optimizing}</test.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.skep</groupId>

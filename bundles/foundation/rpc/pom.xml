@@ -11,11 +11,6 @@
   <artifactId>org.skep.rpc</artifactId>
   <name>Skep: RPC between nodes</name>
 
-  <properties>
-    <!-- Later modules wait for these tests -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.skep</groupId>
@@ -57,16 +52,22 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The fallback for hosts that cannot load BoringSSL -->
+            <id>default-test</id>
+            <configuration>
+              <excludes>
+                <exclude>**/JdkTlsServerTest.java</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <execution>
             <id>jdk-tls</id>
             <goals>
               <goal>test</goal>
             </goals>
             <configuration>
               <includes>
-                <include>**/RpcServerTest.java</include>
+                <include>**/JdkTlsServerTest.java</include>
               </includes>
-              <reportNameSuffix>jdk</reportNameSuffix>
               <systemPropertyVariables>
                 <io.grpc.netty.shaded.io.netty.handler.ssl.noOpenSsl>true</io.grpc.netty.shaded.io.netty.handler.ssl.noOpenSsl>
               </systemPropertyVariables>

@@ -11,6 +11,10 @@
   <artifactId>org.skep.file.backups</artifactId>
   <name>Skep: scheduled backup files</name>
 
+  <properties>
+    <test.jit>${test.jit.optimizing}</test.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.skep</groupId>

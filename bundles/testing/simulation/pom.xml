@@ -11,6 +11,10 @@
   <artifactId>org.skep.simulation</artifactId>
   <name>Skep: simulation of a whole swarm</name>
 
+  <properties>
+    <test.jit>${test.jit.optimizing}</test.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.skep</groupId>

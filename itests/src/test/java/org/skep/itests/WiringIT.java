@@ -18,7 +18,6 @@ import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -47,7 +46,6 @@ import org.skep.protocol.NodeSpec;
  */
 @ExtendWith(FelixExtension.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("basic")
 public class WiringIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

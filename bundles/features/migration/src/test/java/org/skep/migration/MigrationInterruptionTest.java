@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.SkepException;
 
 /** Kills the command before and after each change that it makes, and then runs a command again. */
+@Tag("slow")
 class MigrationInterruptionTest {
 
     @TempDir

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -27,6 +28,7 @@ import org.skep.protocol.store.ObjectChange;
 import org.skep.store.inventory.Inventory;
 
 /** Fails if an object needs more heap than its estimate, for example after a field or an index was added. */
+@Tag("slow")
 class HeapCostTest {
 
     /** Enough objects that other allocations in this JVM do not matter. */

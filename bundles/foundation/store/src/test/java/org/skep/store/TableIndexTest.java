@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.skep.api.swarm.Indexed;
 import org.skep.protocol.Config;
@@ -82,6 +83,7 @@ class TableIndexTest {
     }
 
     @Test
+    @Tag("slow")
     void indexMatchesOldViewsAndAbortedTransactions() {
         Random random = new Random(1);
         List<View> views = new ArrayList<>(List.of(store.view()));

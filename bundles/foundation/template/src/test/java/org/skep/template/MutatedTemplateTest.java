@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.skep.api.SkepException;
@@ -15,6 +16,7 @@ import org.skep.template.task.TaskTemplates;
  * Any template gives a result or a template error. For a longer run, set the system properties {@code skep.fuzz.runs} and
  * {@code skep.fuzz.seed}.
  */
+@Tag("slow")
 class MutatedTemplateTest {
 
     private static final int RUNS = Integer.getInteger("skep.fuzz.runs", 10_000);

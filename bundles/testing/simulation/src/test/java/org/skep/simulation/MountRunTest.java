@@ -27,6 +27,7 @@ class MountRunTest {
             longs = {
                 100034, 100057, 100176, 100263, 100362, 100364, 100667, 101002, 101090, 101374, 101685, 102704, 300159
             })
+    @Tag("slow")
     void rareCombinationKeepsData(long seed) throws IOException {
         assertThat(MountRun.SEEDS.run(seed).violations()).isEmpty();
     }

@@ -74,6 +74,7 @@ class RandomRunTest {
 
     @ParameterizedTest
     @ValueSource(longs = {2506, 3921, 6063, 7137, 7515, 10940, 13581, 14418, 16758, 18526, 200499})
+    @Tag("slow")
     void rareCombinationKeepsServicesWorking(long seed) throws IOException {
         assertThat(RandomRun.SEEDS.run(seed).violations()).isEmpty();
     }

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -142,6 +143,7 @@ class RoutesTest {
     }
 
     @Test
+    @Tag("slow")
     void sitesOfChangedHostNamesEqualTheWholeTable() {
         Random random = new Random(1);
         List<String> addresses = List.of("a.x.test", "b.x.test", "*.x.test", "a.x.test/api", "c.test", "invalid_");

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -249,6 +250,7 @@ class AlertControllersTest {
     }
 
     @Test
+    @Tag("slow")
     void keepsOrderOfOneAlertAndDiscardsItsMessagesAnHourAfterALaterMessage() {
         channel.respondToEach(
                 "ops",
@@ -271,6 +273,7 @@ class AlertControllersTest {
     }
 
     @Test
+    @Tag("slow")
     void keepsAllMessagesAndTheirOrderDuringLongOutage() {
         reject(Duration.ZERO);
         report(broken("a"));
@@ -520,6 +523,7 @@ class AlertControllersTest {
     }
 
     @Test
+    @Tag("slow")
     void boundsAlertsAndQueuesWithoutLosingMessages() {
         reject(Duration.ZERO);
         report(IntStream.range(0, 350).mapToObj(i -> broken("web" + i)).toArray(Condition[]::new));

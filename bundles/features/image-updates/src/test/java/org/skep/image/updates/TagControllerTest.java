@@ -72,6 +72,8 @@ class TagControllerTest {
     void updatesWhenTheDigestChangesWithOneQueryForEachTag() {
         swarm.deployStack("shop", "", following("web", FIRST), following("admin", FIRST));
         swarm.deploy(TestService.replicated("other", 1).image("nginx:1@" + FIRST));
+        swarm.runTasks("web");
+        swarm.runTasks("admin");
         swarm.changeLeader();
         swarm.advance(Duration.ofMinutes(1));
         assertThat(queries).isEqualTo(1);

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.skep.api.command.Role;
 import org.skep.http.Caller;
@@ -21,6 +22,7 @@ import org.skep.http.Caller;
  * Sends mutated requests to the server. Every input must give requests with safe paths and headers, followed by at most one
  * refusal with status 400 or 431, and the result must not depend on how the input is split into packets.
  */
+@Tag("slow")
 class RequestMutationTest {
 
     private static final int INPUTS = Integer.getInteger("skep.mutations", 3_000);

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.SkepException;
@@ -64,6 +65,7 @@ final class CertificateRenewerTest {
     }
 
     @Test
+    @Tag("slow")
     void certificatesStayValidOverOneDayOfRenewals() throws Exception {
         List<NodeKeysFixture> nodes = new ArrayList<>(List.of(swarm.first));
         for (int i = 0; i < 4; i++) {

@@ -27,6 +27,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
@@ -41,6 +42,7 @@ import org.skep.plugins.BundleInfo;
 import org.skep.plugins.Plugins;
 
 /** Tests swarm plug-ins next to locally installed bundles. */
+@Tag("slow")
 class LocalSwarmBundlesTest {
 
     @TempDir

@@ -29,6 +29,14 @@ public final class PluginValues {
     /** Protobuf cannot parse messages that are nested 100 levels deep, and a record needs three levels. */
     private static final int MAX_DEPTH = 20;
 
+    /** Java creates new reflection objects for each request, which takes most of the time of a conversion. */
+    private static final ClassValue<RecordComponent[]> COMPONENTS = new ClassValue<>() {
+        @Override
+        protected RecordComponent[] computeValue(Class<?> type) {
+            return type.getRecordComponents();
+        }
+    };
+
     private PluginValues() {}
 
     /** @throws IllegalArgumentException if the value contains null or an unsupported type */
@@ -79,7 +87,7 @@ public final class PluginValues {
                             encode(item, element, path + "[]", depth + 1)));
         } else if (raw.isRecord()) {
             PluginValue.Fields.Builder fields = stored.getRecordBuilder();
-            for (RecordComponent component : raw.getRecordComponents()) {
+            for (RecordComponent component : COMPONENTS.get(raw)) {
                 String name = path + "." + component.getName();
                 fields.putFields(
                         component.getName(),
@@ -157,7 +165,7 @@ public final class PluginValues {
     }
 
     private static Object decodeRecord(PluginValue.Fields fields, Class<?> type, String path) {
-        RecordComponent[] components = type.getRecordComponents();
+        RecordComponent[] components = COMPONENTS.get(type);
         Class<?>[] types = new Class<?>[components.length];
         Object[] arguments = new Object[components.length];
         for (int i = 0; i < components.length; i++) {

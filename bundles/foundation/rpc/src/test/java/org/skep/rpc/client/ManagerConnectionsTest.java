@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.skep.api.SkepException;
@@ -49,6 +50,7 @@ import org.skep.rpc.transport.RpcThreads;
 import org.skep.rpc.transport.TlsContexts;
 
 @Timeout(60)
+@Tag("slow")
 class ManagerConnectionsTest {
 
     private final TestAuthority authority = new TestAuthority();

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.skep.protocol.CAGrpc;
@@ -34,6 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tests the limits for unauthenticated connections on a real port. */
 @Timeout(60)
+@Tag("slow")
 class ConnectionLimiterTest {
 
     private static final Duration SHORT = Duration.ofMillis(500);

@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.skep.api.SkepException;
@@ -341,6 +342,7 @@ class LeaderForwarderTest {
     }
 
     @Test
+    @Tag("slow")
     void slowCallerAppliesBackpressureToLeader() throws Exception {
         int size = 100_000;
         int all = 200;

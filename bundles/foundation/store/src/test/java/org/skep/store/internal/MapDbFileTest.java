@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.mapdb.DB;
@@ -27,6 +28,7 @@ import org.skep.api.testing.TestCipher;
 import org.skep.daemon.StateCipher;
 import org.skep.store.Kind;
 
+@Tag("slow")
 class MapDbFileTest {
 
     private static final Duration NEVER = Duration.ofHours(1);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.skep.compose.tree.Environment;
@@ -20,6 +21,7 @@ import org.skep.compose.variable.Interpolation.BadTemplateException;
  * Any env file, and any text with variables, gives a result or a reported error. For a longer run, set the system properties
  * {@code skep.fuzz.runs} and {@code skep.fuzz.seed}.
  */
+@Tag("slow")
 class MutatedInputTest {
 
     private static final int RUNS = Integer.getInteger("skep.fuzz.runs", 10_000);

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -299,6 +300,7 @@ class ShellTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"sort", "tail -n 1000000", "head -n -1000000", "grep -B 1000000 x"})
+    @Tag("slow")
     void limitsFilterMemory(String filter) throws InterruptedException {
         byte[] input = ("y".repeat(1023) + "\n").repeat(33 << 10).getBytes(StandardCharsets.UTF_8);
         var result = session.run(filter, input);

@@ -33,6 +33,7 @@ import org.skep.protocol.Config;
  * Repeatedly kills the leader of three managers while it writes. {@code -Dskep.crash.rounds=N} sets the number of
  * rounds.
  */
+@Tag("slow")
 class LeaderCrashTest {
 
     private static final int ROUNDS = Integer.getInteger("skep.crash.rounds", 3);

@@ -33,6 +33,7 @@ import javax.net.ssl.TrustManager;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.SkepException;
@@ -50,6 +51,7 @@ import org.skep.store.Kind;
 import org.skep.store.Store;
 
 /** Tests several managers over real TLS connections. */
+@Tag("slow")
 class RaftClusterTest {
 
     /** The size of the snapshot for a new manager in MiB: {@code -Dskep.snapshot.size=N}. */

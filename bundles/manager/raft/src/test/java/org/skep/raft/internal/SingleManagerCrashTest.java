@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Repeatedly kills a manager while it writes. {@code -Dskep.crash.rounds=N} sets the number of rounds. */
+@Tag("slow")
 class SingleManagerCrashTest {
 
     private static final int ROUNDS = Integer.getInteger("skep.crash.rounds", 5);

@@ -18,6 +18,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.testing.TestCipher;
@@ -445,6 +446,7 @@ class EntryLogTest {
     }
 
     @Test
+    @Tag("slow")
     void detectsEveryFlippedBitAndChangesNothing() throws Exception {
         try (EntryLog log = open()) {
             append(log, 1, 2);
