@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.testing.Requires;
 import org.skep.itests.Distribution;
+import org.skep.itests.LongTest;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.cluster.support.TaskContainer;
 import org.skep.itests.cluster.support.TrafficGenerator;
@@ -18,6 +19,7 @@ import org.skep.itests.hosts.VirtualHosts;
 
 /** Upgrades hosts from the previous release while their tasks use an overlay network. */
 @Requires(PREVIOUS_RELEASE)
+@LongTest
 class NetworkUpgradeIT {
 
     @RegisterExtension

@@ -7,10 +7,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.itests.Distribution;
+import org.skep.itests.LongTest;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Sets up two nodes with SwarmKit's commands, and then scales and updates a service. */
+@LongTest
 class SwarmkitIT {
 
     @RegisterExtension

@@ -25,6 +25,7 @@ import org.skep.itests.peer.SwarmMode;
  * {@code task-differences.txt}.
  */
 @Requires(DOCKERD_28)
+@LongTest
 class RunningTasksIT {
 
     @RegisterExtension
@@ -44,7 +45,6 @@ class RunningTasksIT {
                 0);
     }
 
-    @LongTest
     @ParameterizedTest
     @MethodSource("seeds")
     void tasksAreTheSameWithGeneratedSettings(long seed) {

@@ -13,9 +13,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.testing.Requires;
+import org.skep.itests.LongTest;
 import org.skep.itests.ProcessRunner.Result;
 
 /** Tests the virtual hosts that the other tests rely on. */
+@LongTest
 class HostsIT {
 
     @RegisterExtension
