@@ -85,22 +85,15 @@ public record Constraint(String key, Operator operator, String value) {
 
     public boolean metBy(Node node) {
         NodeDescription description = node.getDescription();
-        switch (lower(key)) {
-            case "node.id":
-                return matchesValue(node.getId());
-            case "node.hostname":
-                return matchesValue(description.getHostname());
-            case "node.ip":
-                return matchesAddress(node.getStatus().getAddr());
-            case "node.role":
-                return matchesValue(node.getRole() == NodeRole.NODE_ROLE_MANAGER ? "manager" : "worker");
-            case "node.platform.os":
-                return matchesValue(description.getPlatform().getOs());
-            case "node.platform.arch":
-                return matchesValue(description.getPlatform().getArchitecture());
-            default:
-                return matchesLabel(node);
-        }
+        return switch (lower(key)) {
+            case "node.id" -> matchesValue(node.getId());
+            case "node.hostname" -> matchesValue(description.getHostname());
+            case "node.ip" -> matchesAddress(node.getStatus().getAddr());
+            case "node.role" -> matchesValue(node.getRole() == NodeRole.NODE_ROLE_MANAGER ? "manager" : "worker");
+            case "node.platform.os" -> matchesValue(description.getPlatform().getOs());
+            case "node.platform.arch" -> matchesValue(description.getPlatform().getArchitecture());
+            default -> matchesLabel(node);
+        };
     }
 
     /**
