@@ -1,5 +1,5 @@
 /** Services that the launcher and Skep's own bundles provide to each other. Not part of the plug-in API. */
-@Version("0.1.0")
+@Version("0.2.0")
 @Export(attribute = "x-internal:=true")
 package org.skep.daemon;
 
