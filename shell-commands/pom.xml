@@ -13,8 +13,6 @@
 
   <properties>
     <test.jit>${test.jit.optimizing}</test.jit>
-    <!-- Later modules wait for these tests -->
-    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

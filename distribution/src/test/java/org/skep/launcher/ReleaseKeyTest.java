@@ -13,6 +13,7 @@ import java.security.Signature;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ class ReleaseKeyTest {
 
     @ParameterizedTest
     @CsvSource({"EC, 256, SHA256withECDSA", "RSA, 2048, SHA256withRSA"})
+    @Tag("slow")
     void acceptsOnlyArchivesSignedWithTheKey(String algorithm, int bits, String signing) throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
         generator.initialize(bits);

@@ -7,6 +7,7 @@ import java.lang.reflect.Constructor;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.Arguments;
 import org.skep.api.command.ShellCommand;
@@ -24,6 +25,7 @@ import org.skep.shell.commands.stack.StackRollback;
 import org.skep.shell.commands.testing.ExitStatusTable;
 import org.skep.shell.commands.testing.FakeFeatures;
 
+@Tag("slow")
 class ExitStatusTableTest extends ExitStatusTable {
 
     static Stream<Arguments> table() {

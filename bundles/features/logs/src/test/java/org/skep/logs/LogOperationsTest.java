@@ -18,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.skep.api.SkepException;
@@ -193,6 +194,7 @@ class LogOperationsTest {
     }
 
     @Test
+    @Tag("slow")
     void followEndsAtUntilTime() throws Exception {
         CompletableFuture<List<String>> result = reading(
                 "web", new Logs.Query(true, -1, Instant.MIN, Instant.now().plusSeconds(5), ""));

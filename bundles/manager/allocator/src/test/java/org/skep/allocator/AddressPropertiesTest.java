@@ -25,6 +25,7 @@ import org.skep.store.Kind;
 
 /** Checks invariants of address and port allocation under random sequences of changes. */
 @Tag("seeded")
+@Tag("slow")
 class AddressPropertiesTest {
 
     private static final List<String> NETWORKS = List.of("small", "large");

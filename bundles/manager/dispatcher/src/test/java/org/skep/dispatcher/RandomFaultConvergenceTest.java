@@ -46,6 +46,7 @@ import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
 
 /** Checks that every service converges to its spec after a random sequence of faults and changes. */
+@Tag("slow")
 class RandomFaultConvergenceTest {
 
     private static final List<String> NODES = List.of("n1", "n2", "n3");

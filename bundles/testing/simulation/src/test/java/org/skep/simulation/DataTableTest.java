@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that updates, drains, failures, reboots and redeploys do what the data table has said. */
+@Tag("slow")
 class DataTableTest {
     @Test
     @Tag("seeded")

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.skep.api.alert.Condition;
 import org.skep.api.runtime.TaskMount;
@@ -18,6 +19,7 @@ import org.skep.simulation.manager.Clients;
 import org.skep.volumes.backup.VolumeConditions;
 
 /** Examples of the policy {@code restore}, for a service with two volumes on host1. */
+@Tag("slow")
 class FailoverTest extends StackFixture implements DataObserver {
     private static final String BACKUP = "backup: {target: offsite, schedule: '* * * * *', keep: {last: 1}}";
     private static final String RESTORE = "relocate: restore, restore-after: 1m, " + BACKUP;

@@ -3,6 +3,7 @@ package org.skep.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,6 +13,7 @@ import org.skep.rules.volume.SourceRecords;
 import org.skep.rules.volume.VolumeUse;
 
 /** Tests the facts from which a node decides whether an image's volume is part of a source. */
+@Tag("slow")
 class ImageVolumeRecordsTest extends StackFixture {
     private static final String WRITER = "volumes: ['data:/files/']";
     private static final String READER = "volumes: ['data:/files/:ro']";

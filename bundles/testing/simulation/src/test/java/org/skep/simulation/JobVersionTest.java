@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,6 +17,7 @@ import org.skep.simulation.manager.Clients;
 import org.skep.stacks.StackMembers;
 
 /** Fixed examples of the rule that a job has completed only if its current version has run. */
+@Tag("slow")
 class JobVersionTest {
     private static final String NOT_RUN = "job app_migrate does not run";
 

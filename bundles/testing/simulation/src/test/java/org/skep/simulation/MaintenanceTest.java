@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +17,7 @@ import org.skep.simulation.host.Host;
 import org.skep.simulation.manager.Clients;
 
 /** Fixed examples of the rules that {@link RandomRun} checks, on three simulated hosts. */
+@Tag("slow")
 class MaintenanceTest {
 
     private static final String VOLUME = "--mount source=data,target=/data";

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +15,7 @@ import org.skep.rules.ConstraintRejection;
 import org.skep.simulation.manager.Clients;
 
 /** Fixed examples of the rules that {@link MountRun} checks, with their messages. The stack starts on host1. */
+@Tag("slow")
 class MountRulesTest extends StackFixture {
 
     private static final String BIND = "volumes: ['/srv/db:/data']";

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that no generated operation or fault separates a task from the data in its mounts. */
+@Tag("slow")
 class MountRunTest {
 
     @Test
@@ -27,7 +28,6 @@ class MountRunTest {
             longs = {
                 100034, 100057, 100176, 100263, 100362, 100364, 100667, 101002, 101090, 101374, 101685, 102704, 300159
             })
-    @Tag("slow")
     void rareCombinationKeepsData(long seed) throws IOException {
         assertThat(MountRun.SEEDS.run(seed).violations()).isEmpty();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.protocol.volume.DataRow;
 
 /** Services that mount a parent or a subdirectory of a recorded host path, on three hosts. */
+@Tag("slow")
 class NestedPathsTest extends StackFixture {
     NestedPathsTest() throws IOException {
         super(3);

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the rules of rollbacks against generated releases. */
 @Tag("seeded")
+@Tag("slow")
 class RollbackRunTest {
     @Test
     void rollbacksReturnToWhatWasServing() throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,7 @@ import org.skep.simulation.manager.Clients;
 import org.skep.stacks.StackMembers;
 
 /** Fixed examples of the rules of rollbacks. */
+@Tag("slow")
 class RollbackTest {
     private static final String AFTER_MIGRATION = "depends_on: {migrate: {condition: service_completed_successfully}}";
     private final World world;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,7 @@ import org.skep.simulation.host.Data;
 import org.skep.simulation.host.Host;
 
 /** The five rules of the volume guide, on three hosts. A task that writes to {@code /data} must find the newest data. */
+@Tag("slow")
 class SourceRulesTest extends StackFixture {
     private static final String PATH = "/srv/db";
     private static final String BIND = "volumes: ['/srv/db:/data']";

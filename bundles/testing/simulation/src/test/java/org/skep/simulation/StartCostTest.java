@@ -7,11 +7,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.store.Kind;
 
 /** Counts the work between {@code service create} and running tasks. Each transaction is one Raft entry. */
+@Tag("slow")
 class StartCostTest {
 
     /** The entries store the service, and create, allocate and assign all tasks. Each task then reports its start. */

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,7 @@ import org.skep.store.Kind;
 import org.skep.store.Transaction;
 
 /** A new leader takes over the state of an earlier version. Version 0.6.0 has no records of host paths. */
+@Tag("slow")
 class StateMigrationTest extends StackFixture {
     private static final String PATH = "/srv/db";
     private static final String FILES = "volumes: ['/srv/db:/files']";

@@ -20,6 +20,7 @@ import org.skep.simulation.manager.Clients;
 
 /** Checks the availability during rolling updates at every moment, with slow starts, elections and a failing store. */
 @Tag("seeded")
+@Tag("slow")
 class UpdateInvariantsTest {
     private static final Duration TICK = Duration.ofMillis(250);
     private static final int MAX_TICKS = 600;

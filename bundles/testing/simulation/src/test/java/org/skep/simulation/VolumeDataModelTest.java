@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the rules for data against random commands and faults, including those that discard data on purpose. */
 @Tag("seeded")
+@Tag("slow")
 class VolumeDataModelTest {
     private static final int STEPS = 40;
 

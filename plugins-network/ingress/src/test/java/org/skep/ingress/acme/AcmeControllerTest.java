@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.skep.api.alert.Condition;
 import org.skep.api.swarm.RestoreMode;
@@ -27,6 +28,7 @@ import org.skep.testkit.TestService;
 import org.skep.testkit.TestSwarm;
 import picocli.CommandLine;
 
+@Tag("slow")
 class AcmeControllerTest {
 
     private static final Duration ORDER_TIME = Duration.ofSeconds(10);

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,7 @@ import org.skep.testkit.TestService;
 import org.skep.testkit.TestSwarm;
 
 /** Tests the weights and the error check with the real orchestrator, and with counts that the test provides. */
+@Tag("slow")
 class ReleaseControllersTest {
     private final TestSwarm swarm = new TestSwarm();
     private final ReleaseOptions options = new ReleaseOptions(swarm.swarm());

@@ -36,6 +36,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.ServiceReference;
@@ -51,6 +52,7 @@ import org.skep.api.runtime.PublishedPort.Protocol;
 import org.skep.api.testing.FakeSwarmNetworks;
 import org.skep.api.testing.FreePort;
 
+@Tag("slow")
 class PublishedPortProxyTest {
 
     private static final int TARGET = 80;

@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
@@ -260,6 +261,7 @@ class NodeCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void demotionOfANodeThatIsDownSucceedsWithAWarning() {
         givenSilentManager(NodeStatus.State.DOWN);
 

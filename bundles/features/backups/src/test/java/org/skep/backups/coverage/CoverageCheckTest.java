@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.skep.api.check.Finding;
 import org.skep.backups.SampleSwarm;
@@ -27,6 +28,7 @@ class CoverageCheckTest {
     }
 
     @Test
+    @Tag("slow")
     void warnsOnlyIfTheCompressedStateIsTooLarge() {
         byte[] data = new byte[1_000_000];
         assertThat(checkConfigs(68, data)).isEmpty();

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -196,6 +197,7 @@ class VolumeDataTest {
 
     @ParameterizedTest
     @CsvSource({"a, true", "a, false", "b, true", "b, false", "leader, true", "leader, false"})
+    @Tag("slow")
     void crashAtAnyStepLeavesOneCompleteCopy(String victim, boolean lasting) throws InterruptedException {
         int step = 0;
         for (boolean crashed = true; crashed; ) {

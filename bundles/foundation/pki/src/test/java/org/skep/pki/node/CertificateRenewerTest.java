@@ -41,6 +41,7 @@ import org.skep.protocol.NodeRole;
 import org.skep.protocol.Times;
 import org.skep.store.Kind;
 
+@Tag("slow")
 final class CertificateRenewerTest {
 
     private static final Duration VALIDITY = Duration.ofHours(1);
@@ -65,7 +66,6 @@ final class CertificateRenewerTest {
     }
 
     @Test
-    @Tag("slow")
     void certificatesStayValidOverOneDayOfRenewals() throws Exception {
         List<NodeKeysFixture> nodes = new ArrayList<>(List.of(swarm.first));
         for (int i = 0; i < 4; i++) {

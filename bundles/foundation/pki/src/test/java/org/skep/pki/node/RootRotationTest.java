@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.skep.protocol.NodeTLSInfo;
 import org.skep.protocol.RootCA;
 import org.skep.protocol.TrustedRoots;
 
+@Tag("slow")
 final class RootRotationTest {
 
     @TempDir

@@ -26,6 +26,7 @@ import org.apache.sshd.client.channel.ClientChannelEvent;
 import org.apache.sshd.client.session.ClientSession;
 import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.apache.sshd.common.util.net.SshdSocketAddress;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -39,6 +40,7 @@ import org.skep.shell.budget.MemoryBudget;
 import org.skep.shell.run.Shell;
 
 /** Tests authentication, authorization and limits of the SSH server. */
+@Tag("slow")
 class SshAccessTest extends SshServerSetup {
 
     @Test

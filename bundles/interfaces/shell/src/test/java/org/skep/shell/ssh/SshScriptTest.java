@@ -30,6 +30,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Sends scripts to the shell in each way that a client can use. */
+@Tag("slow")
 class SshScriptTest extends SshServerSetup {
 
     private static final String FAILING = "lines <<EOF\n\techo x\nEOF\nnode inspect nobody\nwords last\n";

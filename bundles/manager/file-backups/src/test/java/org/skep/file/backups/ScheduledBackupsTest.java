@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.node.NodeConfig;
@@ -32,6 +33,7 @@ import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
 
 /** A manager that keeps its two newest backups, one a day. */
+@Tag("slow")
 class ScheduledBackupsTest {
 
     @TempDir

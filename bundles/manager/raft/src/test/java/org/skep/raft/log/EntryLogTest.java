@@ -359,6 +359,7 @@ class EntryLogTest {
     }
 
     @Test
+    @Tag("slow")
     void ignoresPreallocatedZerosAfterCrash() throws Exception {
         byte[] crashed;
         int end;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * number of sequences, and {@code -Dskep.failures} the number of failures after which the test ends.
  */
 @Tag("seeded")
+@Tag("slow")
 class ReleaseModelTest {
     private static final int STEPS = 25;
     private static final int DEFAULT_SEQUENCES = 50;

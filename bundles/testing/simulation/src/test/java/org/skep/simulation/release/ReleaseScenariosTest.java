@@ -16,6 +16,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,6 +64,7 @@ import org.skep.simulation.host.SimulatedOverlay;
 import org.skep.stacks.StackMembers;
 
 /** The combinations that the random sequences of {@link ReleaseModelTest} do not reach, or reach rarely. */
+@Tag("slow")
 class ReleaseScenariosTest {
     private static final Facts FIRST =
             Facts.NONE.with(Key.IMAGE, "good1").with(Key.CONFIG, "config1").with(Key.SECRET, "secret1");

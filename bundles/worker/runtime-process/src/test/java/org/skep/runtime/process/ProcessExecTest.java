@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.SkepException;
@@ -86,6 +87,7 @@ class ProcessExecTest {
 
     /** The command fills the pipe buffers and exits, and its output is read much later. */
     @Test
+    @Tag("slow")
     void losesNothingToASlowReader() throws Exception {
         run(ContainerConfig.of("none"));
         String fill = "fcntl(STDOUT, F_SETFL, O_WRONLY | O_NONBLOCK); my $all = 0;"

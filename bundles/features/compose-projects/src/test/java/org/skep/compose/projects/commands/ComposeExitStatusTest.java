@@ -3,6 +3,7 @@ package org.skep.compose.projects.commands;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.Arguments;
 import org.skep.api.command.ShellCommand;
 import org.skep.shell.commands.testing.ExitStatusTable;
@@ -10,6 +11,7 @@ import org.skep.shell.commands.testing.FakeContainers;
 import org.skep.shell.commands.testing.FakeFeatures;
 import org.skep.shell.commands.testing.FakeImages;
 
+@Tag("slow")
 class ComposeExitStatusTest extends ExitStatusTable {
 
     static Stream<Arguments> table() {

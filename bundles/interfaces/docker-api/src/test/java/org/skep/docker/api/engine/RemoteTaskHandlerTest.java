@@ -15,6 +15,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -248,6 +249,7 @@ class RemoteTaskHandlerTest {
     }
 
     @Test
+    @Tag("slow")
     void resumesStatsAfterTransientErrors() throws IOException {
         command.busyUntil = 3;
         String samples = proxySocket.send("GET /containers/c0ffee/stats HTTP/1.1\r\n\r\n");
