@@ -104,7 +104,7 @@
     <!-- Test JVMs run for seconds, so they start quickly instead of optimizing. -->
     <argLine>-XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:MetaspaceSize=128m --enable-native-access=ALL-UNNAMED ${test.jit}</argLine>
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
-    <!-- For modules whose tests derive keys, encrypt megabytes or run for minutes. bin/skepd explains the options. -->
+    <!-- For modules whose tests derive keys or encrypt megabytes. bin/skepd explains the options. -->
     <test.jit.optimizing>
       -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000
       -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000

@@ -11,10 +11,6 @@
   <artifactId>org.skep.simulation</artifactId>
   <name>Skep: simulation of a whole swarm</name>
 
-  <properties>
-    <test.jit>${test.jit.optimizing}</test.jit>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.skep</groupId>
@@ -186,4 +182,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- All seeds take minutes, so the optimizing compiler saves time. -->
+      <id>full</id>
+      <properties>
+        <test.jit />
+      </properties>
+    </profile>
+  </profiles>
 </project>
