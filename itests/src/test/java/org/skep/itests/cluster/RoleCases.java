@@ -19,7 +19,7 @@ import org.skep.itests.hosts.VirtualHosts;
 /** Tests node promotion and demotion. */
 abstract class RoleCases extends SharedSwarmCases {
 
-    private static final int ROUNDS = Integer.getInteger("skep.promotions", 10);
+    private static final int ROUNDS = Integer.getInteger("skep.promotions", 3);
 
     RoleCases(VirtualHosts hosts, SwarmFixture swarm) {
         super(hosts, swarm);

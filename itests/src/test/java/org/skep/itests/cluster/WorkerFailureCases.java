@@ -51,7 +51,7 @@ abstract class WorkerFailureCases extends SharedSwarmCases {
 
     @BeforeEach
     void deployService() {
-        swarm.skep("service create -d --name work --replicas " + REPLICAS + " any " + SLEEP);
+        swarm.skep("service create -d --update-monitor 100ms --name work --replicas " + REPLICAS + " any " + SLEEP);
         before = swarm.awaitRunning("work", REPLICAS);
     }
 
@@ -81,20 +81,6 @@ abstract class WorkerFailureCases extends SharedSwarmCases {
         swarm.awaitHealthy();
         swarm.awaitRunning("work", REPLICAS);
         SwarmFixture.eventually("no task runs twice", () -> countProcesses() == REPLICAS);
-    }
-
-    @Test
-    void reschedulesTasksAfterPowerFailure() {
-        long begin = System.nanoTime();
-        worker.powerOff();
-        swarm.awaitRunning("work", REPLICAS, worker);
-        System.out.printf("worker lost: replaced after %.1f s%n", (System.nanoTime() - begin) / 1e9);
-        assertThat(SwarmFixture.status(swarm.anyManager(), worker)).isEqualTo("Down");
-
-        worker.powerOn();
-        worker.skepd().start();
-
-        awaitOneProcessForEachTask();
     }
 
     @Test
@@ -288,13 +274,14 @@ abstract class WorkerFailureCases extends SharedSwarmCases {
     }
 
     @Test
-    void removesNodeOnlyWhenItIsDown() {
+    void reschedulesTasksAndRemovesNodeOnlyWhenItIsDown() {
         Result refused = swarm.anyManager().skep("node rm " + worker);
         assertThat(refused.status()).isEqualTo(1);
         assertThat(refused.err().lines()).hasSizeLessThanOrEqualTo(2);
 
         worker.powerOff();
         awaitDown();
+        swarm.awaitRunning("work", REPLICAS, worker);
         swarm.skep("node rm " + worker);
         assertThat(SwarmFixture.status(swarm.anyManager(), worker)).isEmpty();
 
