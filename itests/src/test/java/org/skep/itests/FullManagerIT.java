@@ -28,6 +28,7 @@ import org.skep.itests.ProcessRunner.Result;
 
 /** Sends concurrent requests to a full leader and a full follower. A daemon exits if its heap is exhausted. */
 @Timeout(600)
+@LongTest
 class FullManagerIT {
 
     /** The smallest heap that the launcher chooses. */

@@ -18,12 +18,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.file.DirectoryTree;
 import org.skep.itests.Distribution;
 import org.skep.itests.FaultyPlugin;
+import org.skep.itests.LongTest;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Disables every optional plug-in, and checks that the core works without them. The tests share one swarm. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@LongTest
 class DisabledPluginsIT {
 
     private static final String CREATE =

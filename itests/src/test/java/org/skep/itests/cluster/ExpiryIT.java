@@ -9,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.testing.Requires;
+import org.skep.itests.LongTest;
 import org.skep.itests.ProcessRunner;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
@@ -16,6 +17,7 @@ import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests a worker that was offline until its certificate expired. */
 @Requires({OPENSSL, FAKETIME})
+@LongTest
 class ExpiryIT {
 
     @RegisterExtension

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.skep.itests.LongTest;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
@@ -35,12 +36,14 @@ abstract class ExtensionCases extends SharedSwarmCases {
 
     @Test
     @Order(2)
+    @LongTest
     void autoscalerGrowsAndShrinksAService() throws Exception {
         AutoscalerScenario.run(hosts, swarm);
     }
 
     @Test
     @Order(3)
+    @LongTest
     void jobsRunOnScheduleAndOnDemand() {
         swarm.awaitHealthy();
         swarm.skep("service create --name tick --schedule '* * * * *' --schedule-overlap allow any true");

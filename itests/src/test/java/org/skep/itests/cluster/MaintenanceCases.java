@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.skep.itests.LongTest;
 import org.skep.itests.bench.LoadReport;
 import org.skep.itests.cluster.support.FaultySite;
 import org.skep.itests.cluster.support.RebootingHosts;
@@ -31,6 +32,7 @@ abstract class MaintenanceCases extends SharedSwarmCases {
     }
 
     @Test
+    @LongTest
     void rebootsTheLeaderWithoutAFailedRequest() {
         VirtualHost leader = swarm.leader();
         VirtualHost follower = swarm.followers().get(0);
@@ -117,6 +119,7 @@ abstract class MaintenanceCases extends SharedSwarmCases {
     }
 
     @Test
+    @LongTest
     void doctorFindsTheFaultsOfAHost() {
         FaultySite.createRouted(swarm, "");
         VirtualHost via = swarm.leader();
@@ -195,6 +198,7 @@ abstract class MaintenanceCases extends SharedSwarmCases {
     }
 
     @Test
+    @LongTest
     void doctorReportsSilentNodesAndWorksWithoutAQuorum() {
         VirtualHost via = swarm.leader();
         List<VirtualHost> others = swarm.followers();

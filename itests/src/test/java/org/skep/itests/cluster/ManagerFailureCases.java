@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.testing.Requires;
+import org.skep.itests.LongTest;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.ConfigWriters;
 import org.skep.itests.cluster.support.StreamingCommand;
@@ -198,6 +199,7 @@ abstract class ManagerFailureCases extends SharedSwarmCases {
 
     @Test
     @Requires(STRACE)
+    @LongTest
     void slowFollowerDiskDoesNotSlowCommits() {
         VirtualHost slow = swarm.followers().get(0);
         slow.skepd().stop();
@@ -220,6 +222,7 @@ abstract class ManagerFailureCases extends SharedSwarmCases {
 
     @Test
     @Requires(FAKETIME)
+    @LongTest
     void toleratesOneHourClockSkew() {
         // On a busy machine, a restart can outlast the default grace period. The new period is far below the skew.
         swarm.skep("swarm update --dispatcher-heartbeat 30s");
@@ -266,6 +269,7 @@ abstract class ManagerFailureCases extends SharedSwarmCases {
     }
 
     @Test
+    @LongTest
     void managerReportsNewAddress() {
         VirtualHost moving = swarm.followers().get(0);
         moving.changeAddress(100 + moving.number());

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.skep.itests.LongTest;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.cluster.support.TaskContainer;
 import org.skep.itests.cluster.support.TrafficGenerator;
@@ -133,6 +134,7 @@ abstract class NetworkServiceCases extends SharedSwarmCases {
 
     /** While the local daemon is down, the DNS servers of other hosts respond. */
     @Test
+    @LongTest
     void serviceDiscoveryWorksWhileLocalDaemonIsDown() {
         swarm.skep("network create -d overlay net");
         swarm.skep("service create --detach --name db --network net" + TrafficGenerator.CLIENT_TASK);

@@ -145,6 +145,7 @@ abstract class OrchestrationCases extends SharedSwarmCases {
 
     /** The leader's daemon is killed during the update. Its containers keep running. */
     @Test
+    @LongTest
     void updateContinuesAfterLeaderFailure() {
         swarm.skep("service create --name web --replicas 6 --update-parallelism 1 --update-delay 1s"
                 + " --update-monitor 1s --update-order start-first --stop-signal KILL web:v1");
@@ -357,6 +358,7 @@ abstract class OrchestrationCases extends SharedSwarmCases {
 
     /** The demo must work although a swarm is already using the host's default ports. */
     @Test
+    @LongTest
     void quickstartDemoLeaksNoProcesses() {
         VirtualHost host = hosts.get(1);
         Result result = host.run(Distribution.sources().resolve("quickstart").toString(), "--nodes", "1");

@@ -234,6 +234,7 @@ abstract class WorkerFailureCases extends SharedSwarmCases {
     }
 
     @Test
+    @LongTest
     void workersSwitchManagersWithoutRestartingTasks() {
         for (VirtualHost manager : swarm.managers()) {
             manager.skepd().kill();
