@@ -112,7 +112,9 @@ class ArchitectureIT {
             Map.entry(
                     "org.skep.events",
                     Set.of("protocol", "api", "store", "rpc", "control", "control.server", "daemon")),
-            Map.entry("org.skep.logs", Set.of("protocol", "api", "store", "control", "control.server", "stacks")),
+            Map.entry(
+                    "org.skep.logs",
+                    Set.of("protocol", "api", "store", "control", "control.server", "stacks", "rules")),
             Map.entry(
                     "org.skep.volumes",
                     Set.of(
