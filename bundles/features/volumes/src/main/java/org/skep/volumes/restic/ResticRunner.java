@@ -109,10 +109,7 @@ public final class ResticRunner {
             return withoutOomProtection(ChildProcess.start(builder));
         } catch (IOException e) {
             throw SkepException.resource(
-                    "RESTIC_MISSING",
-                    "cannot run restic: " + IoReasons.of(e),
-                    "install the package restic on that node",
-                    e);
+                    "RESTIC_MISSING", IoReasons.of(e), "install the package restic on that node", e);
         }
     }
 

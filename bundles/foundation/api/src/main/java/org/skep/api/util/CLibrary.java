@@ -1,6 +1,7 @@
 package org.skep.api.util;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import java.io.IOException;
@@ -16,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Calls functions of the GNU C library. An argument is an {@code Integer}, a {@code String}, a list of strings or a
- * {@link MemorySegment}. Closing this object frees its memory.
+ * Calls functions of the GNU C library. An argument is an {@code Integer}, a string as a {@code String} or as bytes, a
+ * list of strings or a {@link MemorySegment}. Closing this object frees its memory.
  */
 @SuppressWarnings("restricted")
 final class CLibrary implements AutoCloseable {
@@ -73,7 +74,15 @@ final class CLibrary implements AutoCloseable {
 
     /** Calls a function that returns 0 or the number of an error, as {@code posix_spawn} does. */
     void callPosix(String function, Object... arguments) throws IOException {
-        int error = (int) invoke(function, arguments).address();
+        check(tryPosix(function, arguments));
+    }
+
+    /** Like {@link #callPosix}, but returns the number of the error. */
+    int tryPosix(String function, Object... arguments) throws IOException {
+        return (int) invoke(function, arguments).address();
+    }
+
+    void check(int error) throws IOException {
         if (error != 0) {
             throw failure(error);
         }
@@ -107,6 +116,7 @@ final class CLibrary implements AutoCloseable {
             // C would silently drop the rest of the text.
             case String text when text.indexOf(0) >= 0 -> throw new IOException("an argument contains a NUL character");
             case String text -> arena.allocateFrom(text);
+            case byte[] text -> arena.allocateFrom(JAVA_BYTE, Arrays.copyOf(text, text.length + 1));
             case List<?> texts -> {
                 MemorySegment pointers = arena.allocate(ADDRESS, texts.size() + 1L);
                 for (int i = 0; i < texts.size(); i++) {

@@ -1,11 +1,13 @@
 package org.skep.api.util;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,7 +26,13 @@ final class PosixSpawn implements AutoCloseable {
     private static final int O_TRUNC = 01000;
     private static final int O_APPEND = 02000;
     private static final int FILE_MODE = 0666;
+    private static final int POSIX_SPAWN_SETSIGDEF = 4;
     private static final int POSIX_SPAWN_SETSIGMASK = 8;
+    private static final int ENOEXEC = 8;
+
+    /** The signals 32 and 33, which glibc would otherwise leave ignored. */
+    private static final long INTERNAL_SIGNALS = 3L << 31;
+
     private static final int SIGCHLD = 17;
     private static final int SIG_DFL = 0;
     private static final int SIGNAL_MASK = 0x7f;
@@ -93,15 +101,30 @@ final class PosixSpawn implements AutoCloseable {
         MemorySegment attributes = c.allocate(STRUCTURE_BYTES);
         c.callPosix("posix_spawnattr_init", attributes);
         c.callPosix("posix_spawnattr_setsigmask", attributes, c.allocate(STRUCTURE_BYTES));
-        c.callPosix("posix_spawnattr_setflags", attributes, POSIX_SPAWN_SETSIGMASK);
+        MemorySegment defaults = c.allocate(STRUCTURE_BYTES);
+        defaults.set(JAVA_LONG, 0, INTERNAL_SIGNALS);
+        c.callPosix("posix_spawnattr_setsigdefault", attributes, defaults);
+        c.callPosix("posix_spawnattr_setflags", attributes, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
         // The kernel would keep no exit status if the JVM's parent has set this signal to be ignored.
         c.call("signal", SIGCHLD, SIG_DFL);
-        List<String> environment = builder.environment().entrySet().stream()
-                .map(variable -> variable.getKey() + "=" + variable.getValue())
+        List<Object> environment = builder.environment().entrySet().stream()
+                .map(variable -> InheritedVariables.original(variable.getKey() + "=" + variable.getValue()))
                 .toList();
         MemorySegment pid = c.allocate(Integer.BYTES);
-        List<String> command = builder.command();
-        c.callPosix("posix_spawnp", pid, command.getFirst(), actions, attributes, command, environment);
+        List<String> command = new ArrayList<>(builder.command());
+        String program = command.getFirst();
+        int error = c.tryPosix("posix_spawnp", pid, program, actions, attributes, command, environment);
+        if (error == ENOEXEC) {
+            // Like Java and execvp, run a script that has no "#!" line.
+            command.set(
+                    0,
+                    program.contains("/")
+                            ? program
+                            : ChildProcess.find(program).map(Path::toString).orElse(program));
+            command.addFirst("/bin/sh");
+            error = c.tryPosix("posix_spawnp", pid, command.getFirst(), actions, attributes, command, environment);
+        }
+        c.check(error);
         return pid.get(JAVA_INT, 0);
     }
 

@@ -20,6 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A program that {@link PosixSpawn} has started. Behaves like a process from {@link ProcessBuilder#start}. */
 final class SpawnedProcess extends Process {
@@ -61,8 +63,14 @@ final class SpawnedProcess extends Process {
         } catch (IOException e) {
             closeAll(streams);
             String directory = builder.directory() == null ? "" : " in " + builder.directory();
+            // The error does not say whether it concerns the program, the directory or a file.
+            String files = Stream.of(builder.redirectInput(), builder.redirectOutput(), builder.redirectError())
+                    .map(ProcessBuilder.Redirect::file)
+                    .filter(file -> file != null && !file.equals(ProcessBuilder.Redirect.DISCARD.file()))
+                    .map(file -> " with " + file)
+                    .collect(Collectors.joining());
             throw new IOException(
-                    "cannot start " + builder.command().getFirst() + directory + ": " + e.getMessage(), e);
+                    "cannot run " + builder.command().getFirst() + directory + files + ": " + e.getMessage(), e);
         }
     }
 

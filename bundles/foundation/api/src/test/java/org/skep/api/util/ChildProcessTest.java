@@ -59,6 +59,54 @@ class ChildProcessTest {
     }
 
     @Test
+    void runsAScriptWithoutAnInterpreterLine() throws Exception {
+        Path script = Files.writeString(directory.resolve("wrapper"), "echo \"$1\"\n");
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+
+        assertThat(ChildProcess.run(script.toString(), "a b")).isEqualTo(new ChildProcess.Result(0, "a b\n"));
+    }
+
+    @Test
+    void programDoesNotIgnoreTheSignalsOfTheCLibrary() throws Exception {
+        String[] command = {"grep", "^SigIgn", "/proc/self/status"};
+        String mask = ChildProcess.run(command).output().replace("SigIgn:", "").strip();
+
+        assertThat(Long.parseUnsignedLong(mask, 16) >>> 31).isZero();
+    }
+
+    @Test
+    void errorNamesTheFileOfARedirect() {
+        ProcessBuilder builder = new ProcessBuilder("true")
+                .redirectOutput(directory.resolve("missing/log").toFile());
+
+        assertThatThrownBy(() -> ChildProcess.start(builder)).hasMessageContaining("missing/log");
+    }
+
+    @Test
+    void passesAnInheritedVariableThatIsNotText() throws Exception {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        ChildProcess.Result result = ChildProcess.run(
+                "sh",
+                "-c",
+                "V=$(printf 'caf\\351') exec \"$@\"",
+                "sh",
+                java,
+                "--enable-native-access=ALL-UNNAMED",
+                "-cp",
+                System.getProperty("java.class.path"),
+                PrintVariable.class.getName());
+
+        assertThat(result.output()).contains("63 61 66 e9");
+    }
+
+    static final class PrintVariable {
+        static void main() throws Exception {
+            IO.print(ChildProcess.run("sh", "-c", "printf %s \"$V\" | od -An -tx1")
+                    .output());
+        }
+    }
+
+    @Test
     void passesArgumentsVariablesAndTheDirectoryUnchanged() throws Exception {
         ProcessBuilder builder = new ProcessBuilder(
                         "sh", "-c", "printf '%s|' \"$@\" \"$V\" \"$HOME\"; pwd -P", "sh", "", "a b", "é\n$x")

@@ -124,7 +124,7 @@ final class SupervisorScripts {
         } catch (IOException e) {
             throw SkepException.resource(
                     "PROCESS_LAUNCH_FAILED",
-                    "cannot run " + command.get(0) + ": " + e.getMessage(),
+                    e.getMessage(),
                     command.get(0).equals("perl") ? "the process runtime needs perl on this host" : "",
                     e);
         }

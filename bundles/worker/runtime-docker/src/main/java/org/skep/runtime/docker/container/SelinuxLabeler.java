@@ -83,7 +83,7 @@ public record SelinuxLabeler(EngineGateway engine, Path root) {
             }
             return Optional.of(result.output().isBlank() ? "chcon exited with " + result.status() : result.output());
         } catch (IOException e) {
-            return Optional.of("cannot run chcon: " + IoReasons.of(e));
+            return Optional.of(IoReasons.of(e));
         } catch (TimeoutException e) {
             return Optional.of("chcon did not finish in " + TIMEOUT.toSeconds() + " seconds");
         }
