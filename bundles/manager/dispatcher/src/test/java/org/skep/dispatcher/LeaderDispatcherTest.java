@@ -95,6 +95,17 @@ class LeaderDispatcherTest extends LocalSessionFixture {
     }
 
     @Test
+    void givesWholeGracePeriodToOwnNodeAfterLongSession() {
+        FakeWorker worker = worker("n1");
+        loops.advance(Duration.ofMinutes(1));
+
+        worker.session.close();
+        loops.advance(Duration.ofSeconds(14));
+
+        assertThat(node("n1").getStatus().getState()).isEqualTo(NodeStatus.State.READY);
+    }
+
+    @Test
     void keepsNodeReadyWhenItReconnectsInTime() {
         FakeWorker worker = worker("n1");
         create("t1", "n1", task -> task);

@@ -178,7 +178,7 @@ public final class SessionRegistry implements Reconciler {
      */
     private void startGracePeriod(NodeSession session) {
         HeartbeatTimeouts timeouts = HeartbeatTimeouts.of(store.view());
-        Duration silence = liveness.elapsedSince(session.lastContact(), timers.now());
+        Duration silence = silence(session);
         if (session.disconnectNotice() == DisconnectNotice.NONE
                 && silence.compareTo(timeouts.recentContactWindow()) > 0) {
             downNodes.startGracePeriod(
@@ -311,9 +311,14 @@ public final class SessionRegistry implements Reconciler {
         timers.after(SilenceTimer.INTERVAL, this::checkHeartbeats);
     }
 
+    /** The leader's own node sends no heartbeats, and is in contact for as long as its session is open. */
+    private Duration silence(NodeSession session) {
+        // Read the clock anew: a heartbeat received since a check began would look like a clock jump.
+        return session.peer().local() ? Duration.ZERO : liveness.elapsedSince(session.lastContact(), timers.now());
+    }
+
     private boolean hasTimedOut(NodeSession session, View view, Instant now, HeartbeatTimeouts timeouts) {
-        // Read the clock again: a heartbeat received since this check began would look like a clock jump.
-        Duration silence = liveness.elapsedSince(session.lastContact(), timers.now());
+        Duration silence = silence(session);
         if (silence.compareTo(timeouts.probeThreshold(session.peer())) < 0) {
             liveness.clearSuspicion(session.nodeId());
             liveness.probeUntilReachable(session.nodeId(), view, now);
