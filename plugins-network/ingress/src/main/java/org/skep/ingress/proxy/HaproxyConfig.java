@@ -38,6 +38,16 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
     /** The digest is part of a socket's path, which HAProxy limits to 97 characters. */
     private static final int DIGEST_LENGTH = 10;
 
+    /**
+     * HAProxy counts an HTTP/2 request as complete if its stream ends before the announced length. The task would then
+     * read the next request on that connection as the rest of the body. So a connection is reused only if the whole
+     * body had arrived with the headers.
+     */
+    private static final String INCOMPLETE_BODY_RULES = """
+                http-request set-var(txn.received) req.body_len
+                http-request add-header connection close if { req.hdr_val(content-length),sub(txn.received) gt 0 }
+            """;
+
     /** Identifies the configuration without its routes, servers and certificates. */
     String digest() throws IOException {
         String text = fixedSections("socket") + options.limitedPools() + script(LOGINS) + script(BODY_LIMIT);
@@ -111,6 +121,7 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
                 + log()
                 + UnansweredRequests.STREAM_RULES
                 + headerRules()
+                + INCOMPLETE_BODY_RULES
                 + routingRules()
                 + dashboard()
                 + OptionRules.TABLES
