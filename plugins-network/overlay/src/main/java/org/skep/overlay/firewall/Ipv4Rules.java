@@ -50,6 +50,7 @@ final class Ipv4Rules {
      * <li>{@code virtual}: all virtual IPs
      * <li>{@code vips}, {@code ports}: the load-balancing chain of each virtual IP and published port
      * <li>{@code loopback}: the chains that override {@code ports} for connections to 127.0.0.1
+     * <li>{@code exposed}: the published and routed ports of the tasks on the ingress network
      * <li>{@code self}: local tasks that connect to themselves through a virtual IP
      * <li>{@code outside}: the host ports that serve as backends
      * <li>{@code lookups}: the DNS chain of each gateway
@@ -68,6 +69,7 @@ final class Ipv4Rules {
             Map.entry("virtual", "set virtual { type ipv4_addr;"),
             Map.entry("self", "set self { type ipv4_addr . ipv4_addr;"),
             Map.entry("outside", "set outside { type ipv4_addr . inet_proto . inet_service;"),
+            Map.entry("exposed", "set exposed { type ipv4_addr . inet_proto . inet_service;"),
             Map.entry("lookups", "map lookups { type ifname . ipv4_addr : verdict;"),
             Map.entry("vips", "map vips { type ipv4_addr : verdict;"),
             Map.entry("ports", "map ports { type inet_proto . inet_service : verdict;"),
@@ -288,13 +290,24 @@ final class Ipv4Rules {
                         "ip daddr " + PolicyRouting.SOURCE + " ct direction original ct status & dnat == 0 drop"));
         // The engine does not filter traffic into the ingress network, so drop everything except traffic to published
         // ports and replies.
-        addBaseChain(
-                "forward",
-                "filter hook forward priority -5",
-                config.ingress().stream()
-                        .map(ingress -> "oifname \"%1$s\" iifname != \"%1$s\" meta mark & %2$s == 0 drop"
-                                .formatted(ingress.bridge(), PolicyRouting.MARK))
-                        .toList());
+        List<String> forward = new ArrayList<>();
+        config.ingress().ifPresent(ingress -> {
+            forward.add("oifname \"" + ingress.bridge() + "\" goto into_ingress");
+            addChain(
+                    "into_ingress",
+                    List.of(
+                            "iifname \"" + ingress.bridge() + "\" ct state new goto between_tasks",
+                            "iifname != \"%s\" meta mark & %s == 0 drop"
+                                    .formatted(ingress.bridge(), PolicyRouting.MARK)));
+            // The ingress network has the tasks of all stacks. A port in host mode is translated by the engine.
+            addChain(
+                    "between_tasks",
+                    List.of(
+                            "ip daddr . meta l4proto . th dport @exposed accept",
+                            "ct status dnat ct original ip daddr != @virtual accept",
+                            "drop"));
+        });
+        addBaseChain("forward", "filter hook forward priority -5", forward);
     }
 
     /**

@@ -44,6 +44,19 @@ public final class ServiceRules {
         service.ifPresent(spec -> spec.ports().stream()
                 .filter(port -> config.reservedPorts().contains(IngressPort.of(port)))
                 .forEach(this::addPublishedPort));
+        config.ingress()
+                .ifPresent(ingress ->
+                        addExposedPorts(ingress, service.map(Service::ports).orElse(List.of())));
+    }
+
+    private void addExposedPorts(OverlayNetwork ingress, List<PublishedPort> published) {
+        for (Task task : tasks) {
+            address(task, ingress).map(Cidr::hostAddress).ifPresent(ip -> {
+                published.forEach(port ->
+                        add("exposed", ip + " . " + IngressPort.of(port).protocolName() + " . " + port.target(), ""));
+                task.routePorts().forEach(port -> add("exposed", ip + " . tcp . " + port, ""));
+            });
+        }
     }
 
     /**

@@ -39,6 +39,17 @@ class Ipv4RulesTest {
     }
 
     @Test
+    void ingressNetworkPassesOnlyExposedPorts() {
+        swarm.web();
+        swarm.task("a", "one", 11, true);
+        swarm.task("c", "two", 22, false);
+
+        assertThat(rules().collections().get("exposed").values())
+                .containsOnlyKeys("10.0.0.11 . tcp . 80", "10.0.0.22 . tcp . 80");
+        assertThat(rules().chains().get("between_tasks").rules()).endsWith("drop");
+    }
+
+    @Test
     void vipIsReachableOnlyFromItsNetwork() {
         swarm.web();
         assertThat(rules().collections().get("reach").values()).containsOnlyKeys("\"sb9100001\" . 10.0.1.2");
@@ -176,6 +187,7 @@ class Ipv4RulesTest {
                 flush chain ip skep vip_10_0_1_2
                 add rule ip skep vip_10_0_1_2 dnat to numgen inc mod 2 map { 0 : 10.0.1.11, 1 : 10.0.1.21 }
                 add rule ip skep vip_10_0_1_2 dnat to 10.0.1.11
+                add element ip skep exposed { 10.0.0.21 . tcp . 80 }
                 """);
     }
 
