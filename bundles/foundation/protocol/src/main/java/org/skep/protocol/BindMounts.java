@@ -15,6 +15,9 @@ public final class BindMounts {
                     + "|/(dev|proc|sys|run|var/run)/(?!media/).*|/var/lib/docker/?|.*\\.sock"
                     + "|/etc/(localtime|timezone|machine-id|hostname|hosts|resolv\\.conf|os-release)");
 
+    private static final Pattern HOST_OWNED =
+            Pattern.compile("/(bin|boot|dev(?!/shm/)|etc|lib|lib64|proc|sbin|sys|usr)/.*|.*\\.sock");
+
     private BindMounts() {}
 
     public static boolean isSystemPath(String path) {
@@ -24,6 +27,18 @@ public final class BindMounts {
     /** Returns whether the mount is a bind mount that a task can store data in. */
     public static boolean holdsData(Mount mount) {
         return mount.getType() == Mount.Type.BIND && !mount.getReadonly() && !isSystemPath(mount.getSource());
+    }
+
+    /**
+     * Returns whether a node creates the mount's source if it is missing. A directory in place of a file of the host,
+     * such as {@code /etc/timezone}, would break other programs.
+     */
+    public static boolean mayCreate(Mount mount) {
+        return mount.getBindOptions().getCreatemountpoint()
+                && (holdsData(mount)
+                        || !HOST_OWNED
+                                .matcher(HostPaths.normalize(mount.getSource()))
+                                .matches());
     }
 
     public static boolean mayStartEmpty(ServiceSpec spec) {

@@ -15,6 +15,9 @@ public final class FeatureLevel {
     /** The level of this version. A node that runs dockerd reports no level, which counts as 0. */
     public static final int KNOWN = 6;
 
+    /** Version 0.7.0 creates objects without {@code created_index}, and does not report its local users. */
+    public static final int RECORDED_FACTS = 6;
+
     private FeatureLevel() {}
 
     /** Returns the lowest level of the managers among these nodes, but at most {@link #KNOWN}. */

@@ -1,5 +1,6 @@
 package org.skep.api.network;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,23 @@ public interface SwarmNetworks {
      */
     default Follower follow(Runnable listener, Supplier<Optional<NetworkMap>> applied) {
         return follow(listener);
+    }
+
+    /** Lets a component delay the stop signal of this node's running tasks, until the registration is closed. */
+    default Follower delayStops(StopDelay delay) {
+        return () -> {};
+    }
+
+    /** Decides how long a task may finish its open requests. */
+    @FunctionalInterface
+    interface StopDelay {
+
+        /**
+         * Called repeatedly on other threads while the task waits, and must not block.
+         *
+         * @return the limit of the task's whole wait; zero once the task has no open requests
+         */
+        Duration limit(String serviceId, String taskId);
     }
 
     /**

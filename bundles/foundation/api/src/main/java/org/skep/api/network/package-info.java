@@ -1,5 +1,5 @@
 /** The API for network drivers, which connect tasks to networks. */
-@Version("0.7.0")
+@Version("0.8.0")
 @Export
 package org.skep.api.network;
 

@@ -20,6 +20,15 @@ public interface RuntimeDriver {
      */
     String UNAVAILABLE = "ENGINE_UNAVAILABLE";
 
+    /** Like {@link #UNAVAILABLE}, for a start whose health check has used up its retries, but may still pass. */
+    String UNHEALTHY = "TASK_NOT_HEALTHY_YET";
+
+    /** The code for an image that its registry does not have. The scheduler then prefers other nodes. */
+    String IMAGE_NOT_FOUND = "IMAGE_NOT_FOUND";
+
+    /** Like {@link #IMAGE_NOT_FOUND}, for a pull that has failed for another reason. */
+    String IMAGE_UNAVAILABLE = "IMAGE_UNAVAILABLE";
+
     /**
      * Returns information about the runtime and its host.
      *

@@ -1,5 +1,5 @@
 /** The API for runtime drivers, which run tasks on a node. */
-@Version("0.7.0")
+@Version("0.8.0")
 @Export
 package org.skep.api.runtime;
 

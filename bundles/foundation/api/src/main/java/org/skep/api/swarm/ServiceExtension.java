@@ -35,6 +35,14 @@ public interface ServiceExtension {
     default void authorize(LimitedChange change) {}
 
     /**
+     * Like {@link #authorize}, for each user without host access: a restricted operator, or a user who is limited to
+     * stacks. Use this method for a value that only admins may choose.
+     *
+     * @throws org.skep.api.SkepException to reject the change
+     */
+    default void authorizeRestricted(ServiceDefinition service) {}
+
+    /**
      * Returns the TCP ports of the service's tasks that must be reachable from all nodes because of an option. Skep
      * attaches such tasks to the ingress network, and replaces tasks that lack a port. The result must depend only on the
      * option's value. Called on the leader, after {@link #validate}, and stored with the service.

@@ -1,5 +1,5 @@
 /** Replicated state for plug-ins: the swarm's objects, a plug-in's own resources, transactions and controllers. */
-@Version("0.5.0")
+@Version("0.6.0")
 @Export
 package org.skep.api.swarm;
 

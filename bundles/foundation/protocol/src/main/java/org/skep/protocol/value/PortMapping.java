@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.skep.api.util.RequestMemory;
 import org.skep.protocol.PortConfig;
 
 /** Published ports in their short form: {@code [PUBLISHED:]TARGET[/PROTOCOL]}, where both ports may be ranges. */
@@ -17,6 +18,9 @@ public final class PortMapping {
     private static final Pattern MAPPING =
             Pattern.compile("(?:(\\d{1,6}(?:-\\d{1,6})?):)?(\\d{1,6}(?:-\\d{1,6})?)(?:/(\\w+))?");
     private static final int MAX_PORT = 65535;
+
+    /** A few characters expand to thousands of ports. Includes the copies and the output that callers create. */
+    private static final long BYTES_PER_PORT = 512;
 
     private PortMapping() {}
 
@@ -49,6 +53,7 @@ public final class PortMapping {
         if (targetRange.size() != size && targetRange.size() != 1) {
             throw invalid(text, "both ranges must have the same length");
         }
+        RequestMemory.current().reserve(size * BYTES_PER_PORT);
         List<PortConfig> ports = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             int offset = i;

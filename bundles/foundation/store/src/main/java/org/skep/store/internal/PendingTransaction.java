@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Meta;
 import org.skep.protocol.store.ChangeAction;
 import org.skep.protocol.store.ObjectChange;
@@ -48,12 +49,18 @@ final class PendingTransaction implements Transaction, TablesView {
             throw SkepException.state(
                     ErrorCodes.NAME_CONFLICT, kindName(descriptor) + " " + id + " already exists", "");
         }
+        // The predicted index has the order of the actual index, and every manager keeps the value.
+        boolean hasOlderManagers = cluster()
+                .filter(cluster -> cluster.getFeatureLevel() < FeatureLevel.RECORDED_FACTS)
+                .isPresent();
+        Meta meta = Meta.newBuilder()
+                .setCreatedIndex(hasOlderManagers ? 0 : version)
+                .build();
         put(
                 descriptor,
                 id,
                 /* existedBeforeChange= */ false,
-                descriptor.stamp(
-                        object, StoreState.stamp(Meta.getDefaultInstance(), /* created= */ true, version, time)));
+                descriptor.stamp(object, StoreState.stamp(meta, /* created= */ true, version, time)));
     }
 
     @Override
