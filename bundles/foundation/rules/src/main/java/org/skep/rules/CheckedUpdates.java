@@ -84,7 +84,10 @@ public final class CheckedUpdates {
     /** Returns the service with the given progress, and a status message that describes the progress. */
     public static Service with(Service service, UpdateChecks checks) {
         Service.Builder changed = service.toBuilder();
-        changed.getUpdateStatusBuilder().setChecks(checks).setMessage(describe(service.getSpec(), checks));
+        changed.getUpdateStatusBuilder()
+                .setChecks(checks)
+                .setMessage(describe(service.getSpec(), checks))
+                .clearStopsFirst();
         return changed.build();
     }
 

@@ -3,6 +3,7 @@ package org.skep.rules;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
+import org.skep.protocol.TaskStatus.Reason;
 
 /**
  * Identifies tasks that a manager rejected because their node no longer meets the constraints. This is not a failure of
@@ -10,31 +11,31 @@ import org.skep.protocol.TaskStatus;
  */
 public final class ConstraintRejection {
 
-    public static final String REASON = "assigned node no longer meets constraints";
+    public static final String MESSAGE = "assigned node no longer meets constraints";
 
     private ConstraintRejection() {}
 
     /** Whether the task was rejected because its node no longer meets the constraints. */
     public static boolean test(Task task) {
-        return task.getStatus().getState() == TaskState.REJECTED
-                && task.getStatus().getErr().equals(REASON);
+        return mayStillRun(task) || task.getStatus().getReason() == Reason.CONSTRAINTS_VIOLATED_AND_STOPPED;
     }
 
     /**
-     * Returns the status of a newly rejected task, which may still run. {@link #ended} replaces the status message when
+     * Returns the status of a newly rejected task, which may still run. {@link #ended} replaces the status when
      * the node reports that the task has stopped.
      */
     public static TaskStatus status() {
         return TaskStatus.newBuilder()
                 .setState(TaskState.REJECTED)
-                .setMessage(REASON)
-                .setErr(REASON)
+                .setMessage(MESSAGE)
+                .setErr(MESSAGE)
+                .setReason(Reason.CONSTRAINTS_VIOLATED)
                 .build();
     }
 
     /** Whether a task is rejected and the node has not yet reported that the task stopped. */
     public static boolean mayStillRun(Task task) {
-        return test(task) && task.getStatus().getMessage().equals(REASON);
+        return task.getStatus().getReason() == Reason.CONSTRAINTS_VIOLATED;
     }
 
     /**
@@ -54,7 +55,8 @@ public final class ConstraintRejection {
         return reported.toBuilder()
                 .setState(TaskState.REJECTED)
                 .setMessage("shutdown")
-                .setErr(REASON)
+                .setErr(MESSAGE)
+                .setReason(Reason.CONSTRAINTS_VIOLATED_AND_STOPPED)
                 .build();
     }
 }

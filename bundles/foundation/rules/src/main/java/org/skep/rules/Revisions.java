@@ -165,7 +165,7 @@ public final class Revisions {
             return revision;
         }
         Revision.Builder dated = revision.toBuilder();
-        dated.getMetaBuilder().setCreatedAt(revision.getOriginallyCreatedAt());
+        dated.getMetaBuilder().setCreatedAt(revision.getOriginallyCreatedAt()).clearCreatedIndex();
         return dated.build();
     }
 

@@ -1,6 +1,6 @@
 package org.skep.rules;
 
-import com.google.protobuf.Timestamp;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -11,11 +11,8 @@ public final class RollbackTransition {
 
     private RollbackTransition() {}
 
-    public static UpdateStatus.Builder started(String message, Timestamp now) {
-        return UpdateStatus.newBuilder()
-                .setState(UpdateStatus.UpdateState.ROLLBACK_STARTED)
-                .setStartedAt(now)
-                .setMessage(message);
+    public static UpdateStatus.Builder started(String message, LogPosition now) {
+        return now.start(UpdateStatus.UpdateState.ROLLBACK_STARTED).setMessage(message);
     }
 
     /**

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.Task;
@@ -41,7 +42,7 @@ public record SlotHealthRules(
         List<Task> newestFirst = slotTasks.stream()
                 .filter(task -> task.getDesiredState() != TaskState.REMOVE && !CheckedUpdates.isCanary(task, service))
                 .sorted(Comparator.comparing(SlotHealthRules::isActive)
-                        .thenComparing(SlotHealthRules::createdAt)
+                        .thenComparing(LogPosition.OLDEST_TASK_FIRST)
                         .reversed())
                 .toList();
         boolean available = newestFirst.stream()

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDefaults;
@@ -89,12 +90,11 @@ public final class SpecsInUse {
     }
 
     private static boolean wasRolledBack(View view, Service service, Revision release) {
-        Instant start = Times.instant(release.getMeta().getCreatedAt());
+        LogPosition start = LogPosition.created(release.getMeta());
         return isRollback(service.getUpdateStatus().getState())
                 || Revisions.of(view, service.getId()).stream()
-                        .anyMatch(change -> change.getRollbackTo() != 0
-                                && Times.instant(change.getMeta().getCreatedAt())
-                                        .isAfter(start));
+                        .anyMatch(change ->
+                                change.getRollbackTo() != 0 && start.isBefore(LogPosition.created(change.getMeta())));
     }
 
     private static boolean hasSucceeded(Revision revision) {

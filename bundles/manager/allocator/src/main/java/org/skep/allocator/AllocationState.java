@@ -1,6 +1,5 @@
 package org.skep.allocator;
 
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.skep.protocol.Endpoint.VirtualIP;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.NetworkAttachmentConfig;
@@ -16,7 +16,6 @@ import org.skep.protocol.Node;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.Times;
 import org.skep.rules.ConstraintRejection;
 import org.skep.store.Change;
 import org.skep.store.View;
@@ -256,10 +255,10 @@ final class AllocationState {
                 .toList();
     }
 
-    private record TaskAddresses(NetworkAddresses network, NetworkAttachment attachment, Instant createdAt) {
+    private record TaskAddresses(NetworkAddresses network, NetworkAttachment attachment, LogPosition created) {
 
         TaskAddresses newer(TaskAddresses other) {
-            return createdAt.isBefore(other.createdAt) ? other : this;
+            return created.isBefore(other.created) ? other : this;
         }
     }
 
@@ -267,10 +266,7 @@ final class AllocationState {
         return task.getNetworksList().stream()
                 .filter(attachment -> attachment.getAddressesCount() > 0)
                 .flatMap(attachment -> network(attachment.getNetwork().getId())
-                        .map(network -> new TaskAddresses(
-                                network,
-                                attachment,
-                                Times.instant(task.getMeta().getCreatedAt())))
+                        .map(network -> new TaskAddresses(network, attachment, LogPosition.created(task.getMeta())))
                         .stream());
     }
 

@@ -82,7 +82,7 @@ class TaskStatusReportTest extends LocalSessionFixture {
         loops.settle();
         assertThat(ConstraintRejection.mayStillRun(find("t1"))).isFalse();
         assertThat(find("t1").getStatus().getState()).isEqualTo(TaskState.REJECTED);
-        assertThat(find("t1").getStatus().getErr()).isEqualTo(ConstraintRejection.REASON);
+        assertThat(find("t1").getStatus().getErr()).isEqualTo(ConstraintRejection.MESSAGE);
         assertThat(store.entries()).isEqualTo(entries);
     }
 

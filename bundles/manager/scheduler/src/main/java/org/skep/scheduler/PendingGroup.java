@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.skep.protocol.Task;
-import org.skep.rules.placement.FilterRejections;
+import org.skep.rules.placement.PendingReason;
 import org.skep.rules.placement.TaskRequirements;
 import org.skep.rules.volume.DrainRules;
 import org.skep.store.View;
@@ -32,7 +32,7 @@ final class PendingGroup {
     private final Map<String, String> drainedNodeIds = new HashMap<>();
 
     private TaskRequirements requirements;
-    private String reason = "";
+    private PendingReason reason = PendingReason.of("");
     private boolean blocked;
     private boolean waitingForDependencies;
 
@@ -115,10 +115,10 @@ final class PendingGroup {
      *
      * @param onDependencies whether they wait for other services rather than for a suitable node
      */
-    void block(String newReason, boolean onDependencies) {
+    void block(PendingReason newReason, boolean onDependencies) {
         blocked = true;
         waitingForDependencies = onDependencies;
-        if (FilterRejections.differOnlyInCounts(newReason, reason)) {
+        if (newReason.cause().equals(reason.cause())) {
             // Only the node counts changed. Update one task instead of possibly thousands.
             needStatusUpdate.put(first().getId(), first());
         } else {
@@ -147,7 +147,7 @@ final class PendingGroup {
         return !replacements.isEmpty();
     }
 
-    String reason() {
+    PendingReason reason() {
         return reason;
     }
 

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.skep.protocol.Task;
+import org.skep.rules.placement.PendingReason;
 
 /**
  * The pending tasks, by group. A scheduling pass visits only the dirty groups: those with new tasks, and blocked groups
@@ -66,7 +67,7 @@ final class PendingTasks {
     }
 
     /** Records that no node can take the group's tasks. */
-    void block(PendingGroup pending, String reason) {
+    void block(PendingGroup pending, PendingReason reason) {
         pending.block(reason, /* onDependencies= */ false);
         if (pending.groupKey().isPinned()) {
             blockedByNode
@@ -79,7 +80,7 @@ final class PendingTasks {
 
     /** Records that the group waits for other services to meet their dependency conditions. */
     void blockOnDependencies(PendingGroup pending, String reason) {
-        pending.block(reason, /* onDependencies= */ true);
+        pending.block(PendingReason.of(reason), /* onDependencies= */ true);
         waitingForDependencies.add(pending);
     }
 

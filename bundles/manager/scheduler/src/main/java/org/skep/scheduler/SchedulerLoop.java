@@ -22,6 +22,7 @@ import org.skep.rules.InvalidConstraintException;
 import org.skep.rules.SpecsInUse;
 import org.skep.rules.StartOrder;
 import org.skep.rules.migration.StateMigration;
+import org.skep.rules.placement.PendingReason;
 import org.skep.rules.placement.PlacementNode;
 import org.skep.rules.placement.TaskRequirements;
 import org.skep.rules.volume.DrainRules;
@@ -247,7 +248,9 @@ final class SchedulerLoop implements Reconciler {
         groups.removeIf(PendingGroup::isEmpty);
         for (PendingGroup group : groups) {
             if (group.waitingForDependencies()) {
-                group.takeTasksToUpdate().forEach(task -> decisions.recordDependencyWait(task, group.reason()));
+                group.takeTasksToUpdate()
+                        .forEach(task -> decisions.recordDependencyWait(
+                                task, group.reason().text()));
             } else {
                 place(group, view, placer, decisions);
             }
@@ -303,7 +306,7 @@ final class SchedulerLoop implements Reconciler {
 
     private void place(PendingGroup group, View view, TaskPlacer placer, SchedulingDecisions decisions) {
         if (!group.blocked()) {
-            String reason = assignTasks(group, view, placer, decisions);
+            PendingReason reason = assignTasks(group, view, placer, decisions);
             if (!group.isEmpty()) {
                 pendingTasks.block(group, reason);
             }
@@ -318,7 +321,7 @@ final class SchedulerLoop implements Reconciler {
     }
 
     /** @return the reason why tasks remain pending; empty if all were assigned */
-    private String assignTasks(PendingGroup group, View view, TaskPlacer placer, SchedulingDecisions decisions) {
+    private PendingReason assignTasks(PendingGroup group, View view, TaskPlacer placer, SchedulingDecisions decisions) {
         try {
             TaskRequirements requirements = group.requirements(view);
             volumes.place(group, requirements, index, failures, placer, decisions)
@@ -339,9 +342,9 @@ final class SchedulerLoop implements Reconciler {
                 index.put(decisions.assign(task, node));
                 pendingTasks.remove(task.getId());
             }
-            return "";
+            return PendingReason.of("");
         } catch (InvalidConstraintException | StrategyException e) {
-            return e.getMessage();
+            return PendingReason.of(e.getMessage());
         }
     }
 

@@ -9,6 +9,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
+import org.skep.rules.placement.PendingReason;
 import org.skep.rules.placement.PlacementNode;
 import org.skep.rules.volume.DrainRules;
 import org.skep.scheduler.volume.DataPlacement;
@@ -57,13 +58,18 @@ final class SchedulingDecisions {
     }
 
     /** @param blockingTask the task that must stop first, if nothing else prevents scheduling */
-    void recordReason(Task task, String reason, Optional<Task> blockingTask) {
+    void recordReason(Task task, PendingReason reason, Optional<Task> blockingTask) {
         String blockingTaskId = blockingTask.map(Task::getId).orElse("");
-        String message = reason
+        String message = reason.text()
                 + blockingTask
                         .map(other -> "; waits until the task it replaces has stopped")
                         .orElse("");
-        recordReason(task, pendingStatus(message).setWaitsFor(blockingTaskId).build());
+        recordReason(
+                task,
+                pendingStatus(message)
+                        .setReason(reason.code())
+                        .setWaitsFor(blockingTaskId)
+                        .build());
     }
 
     /**
@@ -82,7 +88,8 @@ final class SchedulingDecisions {
         TaskStatus current = task.getStatus();
         if (!current.getErr().equals(status.getErr())
                 || !current.getWaitsFor().equals(status.getWaitsFor())
-                || current.getHeldBack() != status.getHeldBack()) {
+                || current.getHeldBack() != status.getHeldBack()
+                || current.getReason() != status.getReason()) {
             decide(task, status);
         }
     }

@@ -8,6 +8,7 @@ import java.util.Set;
 import org.skep.protocol.Task;
 import org.skep.rules.placement.FilterRejections;
 import org.skep.rules.placement.NodeFilter;
+import org.skep.rules.placement.PendingReason;
 import org.skep.rules.placement.PlacementNode;
 import org.skep.rules.placement.TaskRequirements;
 import org.skep.rules.volume.DrainRules;
@@ -112,12 +113,12 @@ final class TaskPlacer {
     }
 
     /** Returns the reason why no node can take another task of the group. */
-    String explainFailure(TaskGroup group, TaskRequirements requirements) {
+    PendingReason explainFailure(TaskGroup group, TaskRequirements requirements) {
         if (!group.isPinned()) {
-            return new FilterRejections(index.all(), requirements).explain();
+            return new FilterRejections(index.all(), requirements).reason();
         }
         return index.get(group.nodeId())
-                .map(node -> new FilterRejections(List.of(node), requirements).explain())
-                .orElse("node " + group.nodeId() + " does not exist");
+                .map(node -> new FilterRejections(List.of(node), requirements).reason())
+                .orElse(PendingReason.of("node " + group.nodeId() + " does not exist"));
     }
 }

@@ -11,6 +11,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.Volume;
 import org.skep.protocol.session.NodeRequestBroker;
+import org.skep.rules.placement.PendingReason;
 import org.skep.rules.placement.PlacementNode;
 import org.skep.rules.placement.TaskRequirements;
 import org.skep.rules.volume.Sources;
@@ -162,7 +163,9 @@ final class VolumeScheduling {
                 handled.add(task);
                 waitingTaskIds.add(task.getId());
                 decisions.recordReason(
-                        task, "task " + TaskNames.of(writer.get()) + " still writes to the task's data", writer);
+                        task,
+                        PendingReason.of("task " + TaskNames.of(writer.get()) + " still writes to the task's data"),
+                        writer);
                 continue;
             }
             DataPlacement.Decision decision = placement.decide(task, requirements);
@@ -187,7 +190,7 @@ final class VolumeScheduling {
                 planDrains = true;
                 decisions.recordReason(
                         task,
-                        blocked.reason(),
+                        PendingReason.of(blocked.reason()),
                         new ReplacedTasks(view, index)
                                 .findBlocking(task, requirements)
                                 .filter(other -> other.getNodeId().equals(blocked.nodeId())));

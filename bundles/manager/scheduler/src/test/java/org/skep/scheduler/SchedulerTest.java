@@ -142,7 +142,7 @@ class SchedulerTest extends SchedulerFixture {
                 .setDesiredState(TaskState.SHUTDOWN)
                 .setStatus(TaskStatus.newBuilder()
                         .setState(TaskState.REJECTED)
-                        .setErr("no such image: app: pull access denied")
+                        .setReason(TaskStatus.Reason.IMAGE_UNAVAILABLE)
                         .setAppliedAt(Times.timestamp(loops.now())))
                 .build()));
         loops.settle();
@@ -310,7 +310,7 @@ class SchedulerTest extends SchedulerFixture {
                     .setStatus(TaskStatus.newBuilder()
                             .setState(TaskState.REJECTED)
                             .setAppliedAt(Times.timestamp(loops.now()))
-                            .setErr("assigned node no longer meets constraints"))
+                            .setReason(TaskStatus.Reason.CONSTRAINTS_VIOLATED_AND_STOPPED))
                     .build()));
             requestShutdown(id);
         }

@@ -16,9 +16,9 @@ import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.service.ServiceSpecUpdater;
 import org.skep.control.server.service.SpecMerge;
 import org.skep.protocol.ImageName;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.ServiceSpec;
-import org.skep.protocol.Times;
 import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.revision.ReleaseRecord;
@@ -64,9 +64,8 @@ final class ReleaseUndo {
                 .anyMatch(released -> view.services()
                         .named(released.getAnnotations().getName())
                         .filter(service -> service.getUpdateStatus().getState() == UpdateStatus.UpdateState.COMPLETED
-                                && Times.instant(service.getUpdateStatus().getStartedAt())
-                                        .isAfter(Times.instant(
-                                                history.newest().getMeta().getCreatedAt())))
+                                && LogPosition.created(history.newest().getMeta())
+                                        .isBefore(LogPosition.started(service.getUpdateStatus())))
                         .filter(service -> !imageOf(service.getSpec()).equals(imageOf(released)))
                         .isPresent());
         this.before = StackObjects.of(record.getBefore());
@@ -132,8 +131,8 @@ final class ReleaseUndo {
                 .filter(kind -> kind.noun().equals(key.noun()))
                 .map(kind -> new ContentReader<>(kind, view))
                 .flatMap(contents -> contents.firstVersions().named(key.name()).map(contents::newest).stream())
-                .anyMatch(newest -> Times.instant(newest.meta().getCreatedAt())
-                        .isBefore(Times.instant(release.getMeta().getCreatedAt())));
+                .anyMatch(
+                        newest -> LogPosition.created(newest.meta()).isBefore(LogPosition.created(release.getMeta())));
     }
 
     /** Returns the objects that a rollback changes. */

@@ -34,6 +34,7 @@ import org.skep.protocol.PortConfig;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
+import org.skep.protocol.Version;
 import org.skep.protocol.worker.WorkerTask;
 
 /** Tests the task lifecycle on a worker. */
@@ -294,6 +295,19 @@ class WorkerTest extends WorkerTestBase {
         host.exit("t2", new TaskExit(255, ""));
         await("t2", TaskState.FAILED);
         assertThat(manager.status("t2").orElseThrow().getDisrupted()).isFalse();
+    }
+
+    @Test
+    void resultOfJobIsUnknownIfItMayHaveBeenStopped() {
+        manager.assign(task("t1").toBuilder()
+                .setJobIteration(Version.getDefaultInstance())
+                .build());
+        await("t1", TaskState.RUNNING);
+
+        host.exit("t1", new TaskExit(0, "", true));
+
+        await("t1", TaskState.FAILED);
+        assertThat(manager.status("t1").orElseThrow().getReason()).isEqualTo(TaskStatus.Reason.RESULT_UNKNOWN);
     }
 
     @Test

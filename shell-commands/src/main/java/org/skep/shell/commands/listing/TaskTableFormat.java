@@ -17,11 +17,11 @@ import org.skep.command.support.listing.NaturalOrder;
 import org.skep.command.support.listing.PortList;
 import org.skep.command.support.listing.TableText;
 import org.skep.docker.json.Tree;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.Times;
 import org.skep.protocol.value.HumanDurations;
 
 /**
@@ -35,10 +35,8 @@ public final class TaskTableFormat {
             .filter(state -> state != TaskState.UNRECOGNIZED)
             .map(Tree::word)
             .toList();
-    private static final Comparator<Task> NEWEST_FIRST = Comparator.<Task, Instant>comparing(
-                    task -> Times.instant(task.getMeta().getCreatedAt()))
-            .thenComparing(Task::getId)
-            .reversed();
+    private static final Comparator<Task> NEWEST_FIRST =
+            LogPosition.OLDEST_TASK_FIRST.thenComparing(Task::getId).reversed();
 
     /**
      * Sorts by desired state before age, because after a start-first rollback the running task is older than the failed

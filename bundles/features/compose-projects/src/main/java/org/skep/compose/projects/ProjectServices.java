@@ -18,6 +18,7 @@ import org.skep.compose.SwarmNames;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
 import org.skep.control.status.TaskStatuses;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.PortConfig;
@@ -26,7 +27,6 @@ import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
-import org.skep.protocol.Times;
 
 /**
  * Looks up the deployed services and tasks of this node's project by the names in its Compose files.
@@ -119,8 +119,7 @@ public record ProjectServices(Control control, String project, Optional<Project>
         Map<Long, Task> tasksBySlot = new TreeMap<>();
         tasks.stream()
                 .filter(task -> !PreStartSteps.isStep(task))
-                .sorted(Comparator.comparing(
-                        task -> Times.instant(task.getMeta().getCreatedAt())))
+                .sorted(LogPosition.OLDEST_TASK_FIRST)
                 .forEach(task -> tasksBySlot.put(task.getSlot(), task));
         return List.copyOf(tasksBySlot.values());
     }

@@ -48,6 +48,7 @@ public final class StateMigration {
         }
         if (isDue(tx)) {
             List.copyOf(tx.services().all()).forEach(service -> removeDuplicatePrograms(tx, service));
+            new StatusMigration(tx).run();
         }
     }
 

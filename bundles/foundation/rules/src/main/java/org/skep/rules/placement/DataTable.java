@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.HostPaths;
 import org.skep.protocol.Ids;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -20,7 +21,6 @@ import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
-import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSpec;
@@ -173,8 +173,7 @@ public final class DataTable {
     private Stream<Task> reportingTasks(Task task) {
         List<Task> started = stored.tasks().ofService(task.getServiceId()).stream()
                 .filter(other -> other.getStatus().getReportsAnonymousVolumes())
-                .sorted(Comparator.comparing(
-                        other -> Times.instant(other.getMeta().getCreatedAt())))
+                .sorted(LogPosition.OLDEST_TASK_FIRST)
                 .toList();
         return started.stream().filter(other -> VolumeUse.isActive(other) || other.equals(started.getLast()));
     }

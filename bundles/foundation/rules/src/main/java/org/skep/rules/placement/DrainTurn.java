@@ -2,15 +2,14 @@ package org.skep.rules.placement;
 
 import java.time.Instant;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
-import org.skep.protocol.Times;
 import org.skep.rules.SlotHealth;
 import org.skep.rules.volume.DrainRules;
 import org.skep.rules.volume.VolumeUse;
@@ -22,9 +21,6 @@ import org.skep.store.View;
  * @param tasks empty with an empty obstacle while other tasks are starting
  */
 public record DrainTurn(List<Task> tasks, Optional<String> obstacle) {
-
-    private static final Comparator<Task> BY_AGE =
-            Comparator.comparing(task -> Times.instant(task.getMeta().getCreatedAt()));
 
     /**
      * Selects the next tasks of a stop-first drain. Each unavailable slot uses up a part of the parallelism.
@@ -40,7 +36,8 @@ public record DrainTurn(List<Task> tasks, Optional<String> obstacle) {
         List<SlotHealth> unavailable = slots.values().stream()
                 // A slot that has used up its restarts blocks only the drain that has moved the slot.
                 .filter(slot -> slot.stream().anyMatch(VolumeUse::isActive)
-                        || rules.isDrained(Collections.max(slot, BY_AGE).getDrainedNodeId()))
+                        || rules.isDrained(Collections.max(slot, LogPosition.OLDEST_TASK_FIRST)
+                                .getDrainedNodeId()))
                 .map(slot -> rules.slotHealth(now).of(service, slot))
                 .filter(health -> health.state() != SlotHealth.State.HEALTHY)
                 .toList();

@@ -6,20 +6,14 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.skep.protocol.TaskStatus.Reason;
 
 /** Counts the nodes that each filter rejects, to explain why a task is pending. */
 public final class FilterRejections {
 
     /** The maximum number of distinct causes shown per filter. The nodes of a swarm usually report the same cause. */
     private static final int MAX_CAUSES = 2;
-
-    /**
-     * Matches the parts of an explanation that {@link #differOnlyInCounts} ignores: node counts, and the clause about
-     * unavailable nodes, which may become available at any moment.
-     */
-    private static final Pattern NODE_COUNTS = Pattern.compile("(; )?\\d+ nodes?( not available for new tasks(; )?)?");
 
     private final Map<NodeFilter, Integer> counts = new EnumMap<>(NodeFilter.class);
     private final Map<NodeFilter, Set<String>> causes = new EnumMap<>(NodeFilter.class);
@@ -50,11 +44,13 @@ public final class FilterRejections {
                 .collect(Collectors.joining("; ", "no suitable node (", ")"));
     }
 
-    public static boolean differOnlyInCounts(String one, String other) {
-        return NODE_COUNTS
-                .matcher(one)
-                .replaceAll("")
-                .equals(NODE_COUNTS.matcher(other).replaceAll(""));
+    public PendingReason reason() {
+        String cause = counts.keySet().stream()
+                .filter(filter -> filter != NodeFilter.READY)
+                .map(filter -> filter.explain(requirements, "") + formatCauses(filter))
+                .collect(Collectors.joining("; "));
+        Reason code = counts.containsKey(NodeFilter.READY) ? Reason.NODES_UNAVAILABLE : Reason.REASON_NONE;
+        return new PendingReason(explain(), code, "no suitable node: " + cause);
     }
 
     private String formatCauses(NodeFilter filter) {

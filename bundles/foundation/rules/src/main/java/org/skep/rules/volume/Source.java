@@ -1,5 +1,6 @@
 package org.skep.rules.volume;
 
+import org.skep.protocol.BindMounts;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
@@ -27,7 +28,7 @@ public record Source(Mount mount, Volume volume, MountKind kind, boolean mayStar
 
     /** Returns whether a node without the source creates an empty source, instead of rejecting the task. */
     public boolean mayCreate() {
-        return !isPath() || mount.getBindOptions().getCreatemountpoint();
+        return !isPath() || BindMounts.mayCreate(mount);
     }
 
     /** Returns whether the record lists the nodes that use the source. */

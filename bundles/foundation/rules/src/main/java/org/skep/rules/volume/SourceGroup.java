@@ -1,7 +1,6 @@
 package org.skep.rules.volume;
 
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,12 +12,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.protocol.HostPaths;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.value.ShellWords;
@@ -165,8 +164,7 @@ public record SourceGroup(View view) {
                         .filter(other -> other.getDesiredState() != TaskState.REMOVE
                                 && VolumeUse.hasStarted(other)
                                 && new VolumeUse(view).uses(other, volume))
-                        .max(Comparator.comparing(
-                                other -> Times.instant(other.getMeta().getCreatedAt())))
+                        .max(LogPosition.OLDEST_TASK_FIRST)
                         .flatMap(last -> VolumeLocations.inUseOn(volume, last.getNodeId()))
                         .filter(location -> candidates(volume).contains(location))
                         .stream()

@@ -16,6 +16,7 @@ import org.skep.protocol.Names;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
+import org.skep.protocol.TaskStatus.Reason;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
@@ -149,7 +150,7 @@ public final class VolumeLease implements AutoCloseable {
                 Duration timeout = Times.duration(task.getSpec().getContainer().getStopGracePeriod())
                         .plus(STOP_MARGIN);
                 while (mayRun(task.getId())) {
-                    if (System.nanoTime() - start > timeout.toNanos()) {
+                    if (System.nanoTime() - start > timeout.toNanos() && !finishesRequests(task.getId())) {
                         throw SkepException.state(
                                 "TASK_NOT_STOPPED",
                                 "task " + TaskNames.of(task) + " did not stop in " + timeout.toSeconds() + " s",
@@ -162,6 +163,14 @@ public final class VolumeLease implements AutoCloseable {
                 }
             }
         }
+    }
+
+    private boolean finishesRequests(String taskId) {
+        return store.view()
+                .tasks()
+                .get(taskId)
+                .filter(task -> task.getStatus().getReason() == Reason.OPEN_REQUESTS)
+                .isPresent();
     }
 
     private boolean mayRun(String taskId) {

@@ -89,9 +89,9 @@ public record ServiceState(
     }
 
     private Optional<Task> findTaskThatFailedUpdate(Collection<Task> tasks) {
-        String message = service.getUpdateStatus().getMessage();
+        String id = service.getUpdateStatus().getFailedTaskId();
         return paused() || update() == UpdateStatus.UpdateState.ROLLBACK_STARTED
-                ? tasks.stream().filter(task -> message.contains(task.getId())).findFirst()
+                ? tasks.stream().filter(task -> task.getId().equals(id)).findFirst()
                 : Optional.empty();
     }
 
@@ -259,8 +259,7 @@ public record ServiceState(
             case PAUSED, ROLLBACK_PAUSED ->
                 Stream.concat(
                                 Stream.of(message.isEmpty() ? "the update is paused" : message),
-                                tasks.stream()
-                                        .filter(task -> message.contains(task.getId()))
+                                findTaskThatFailedUpdate(tasks).stream()
                                         .map(task -> task.getStatus().getErr())
                                         .filter(error -> !error.isEmpty() && !message.contains(error)))
                         .collect(Collectors.joining(": "));

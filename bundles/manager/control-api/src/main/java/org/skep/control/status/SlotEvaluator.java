@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.protocol.JobRun;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
@@ -55,8 +56,7 @@ final class SlotEvaluator {
     /** A task that exits sooner than this after its start counts toward a crash loop. */
     private static final Duration MIN_STABLE_RUNTIME = Duration.ofSeconds(10);
 
-    private static final Comparator<Task> OLDEST_FIRST = Comparator.<Task, Instant>comparing(
-                    task -> Times.instant(task.getMeta().getCreatedAt()))
+    private static final Comparator<Task> OLDEST_FIRST = LogPosition.OLDEST_TASK_FIRST
             .thenComparingLong(task -> task.getMeta().getVersion().getIndex())
             .thenComparing(Task::getId);
 
@@ -245,15 +245,11 @@ final class SlotEvaluator {
         return stuck ? Phase.STUCK : Phase.UNDER_WAY;
     }
 
-    /**
-     * Whether the node has reported for too long that it cannot prepare the task. A node replaces the message
-     * "preparing" only to report a problem, so a slow image pull does not count.
-     */
+    /** Whether the node has reported for too long that it cannot prepare the task. A slow image pull does not count. */
     private boolean cannotPrepare(Task task) {
         TaskStatus status = task.getStatus();
         return status.getState() == TaskState.PREPARING
-                && !status.getMessage().isEmpty()
-                && !status.getMessage().equals("preparing")
+                && status.getReason() == TaskStatus.Reason.BLOCKED
                 && hasLasted(task, PREPARE_TIMEOUT);
     }
 
@@ -276,15 +272,15 @@ final class SlotEvaluator {
      * Whether the last two ended tasks were rejected with the same error, so that the next task would be rejected too.
      */
     private static boolean isRepeatedlyRejected(List<Task> slotTasks) {
-        List<TaskStatus> last = slotTasks.stream()
-                .map(Task::getStatus)
-                .filter(status -> status.getState().getNumber() > TaskState.RUNNING_VALUE)
+        List<Task> ended = slotTasks.stream()
+                .filter(task -> !TaskStatuses.isLive(task))
                 .limit(2)
                 .toList();
+        List<TaskStatus> last = ended.stream().map(Task::getStatus).toList();
         return last.size() == 2
                 && last.stream().allMatch(status -> status.getState() == TaskState.REJECTED && !status.getDisrupted())
                 && !last.get(0).getErr().isEmpty()
-                && !last.get(0).getErr().equals(ConstraintRejection.REASON)
+                && !ConstraintRejection.test(ended.get(0))
                 && last.get(0).getErr().equals(last.get(1).getErr());
     }
 

@@ -31,7 +31,7 @@ public final class TaskStatuses {
      */
     public static boolean isUnhealthy(Task task) {
         TaskStatus status = task.getStatus();
-        return status.getState() == TaskState.STARTING && status.getErr().startsWith("unhealthy");
+        return status.getState() == TaskState.STARTING && status.getReason() == TaskStatus.Reason.UNHEALTHY;
     }
 
     /**

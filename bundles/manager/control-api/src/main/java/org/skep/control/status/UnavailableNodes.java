@@ -17,7 +17,6 @@ import org.skep.protocol.TaskStatus;
  */
 public final class UnavailableNodes {
 
-    private static final String SCHEDULER_TEXT = "not available for new tasks";
     private static final int MAX_NAMED = 5;
 
     private UnavailableNodes() {}
@@ -25,7 +24,7 @@ public final class UnavailableNodes {
     /** Whether the task is pending and its error reports unavailable nodes. */
     public static boolean affect(Task task) {
         TaskStatus status = task.getStatus();
-        return status.getState() == TaskState.PENDING && status.getErr().contains(SCHEDULER_TEXT);
+        return status.getState() == TaskState.PENDING && status.getReason() == TaskStatus.Reason.NODES_UNAVAILABLE;
     }
 
     /**

@@ -207,7 +207,7 @@ class ServiceStateTest {
         task.getStatusBuilder().setMessage("preparing");
         assertThat(after(3600, task).phase()).isEqualTo(Phase.UNDER_WAY);
 
-        task.getStatusBuilder().setMessage("the engine does not answer");
+        task.getStatusBuilder().setMessage("the engine does not answer").setReason(TaskStatus.Reason.BLOCKED);
         assertThat(after(59, task).phase()).isEqualTo(Phase.UNDER_WAY);
         assertThat(after(60, task).phase()).isEqualTo(Phase.STUCK);
     }
@@ -318,7 +318,10 @@ class ServiceStateTest {
         assertThat(after(0, running).complete()).isTrue();
         assertThat(after(0, running).phase()).isEqualTo(Phase.UNDER_WAY);
 
-        web.getUpdateStatusBuilder().setState(UpdateState.PAUSED).setMessage("update paused: t1 failed");
+        web.getUpdateStatusBuilder()
+                .setState(UpdateState.PAUSED)
+                .setMessage("update paused: t1 failed")
+                .setFailedTaskId("t1");
         assertThat(after(0, running).phase()).isEqualTo(Phase.STUCK);
         assertThat(after(0, failing(running, "exit 7")).reason()).isEqualTo("update paused: t1 failed: exit 7");
     }

@@ -133,7 +133,7 @@ public final class TaskStatusWriter {
             return;
         }
         tx.update(task.toBuilder()
-                .setStatus(withManagerFields(after, before, now))
+                .setStatus(withManagerFields(after, before, now).setAppliedIndex(tx.index()))
                 .build());
     }
 
@@ -151,6 +151,7 @@ public final class TaskStatusWriter {
         return status.toBuilder()
                 .clearAppliedBy()
                 .clearAppliedAt()
+                .clearAppliedIndex()
                 .clearRunningSince()
                 .build();
     }

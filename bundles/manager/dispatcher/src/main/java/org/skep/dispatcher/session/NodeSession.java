@@ -39,8 +39,6 @@ public final class NodeSession {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeSession.class);
 
-    private static final String JOIN_REFUSED = "the join was refused";
-
     private final String id = Ids.random();
     private final String nodeId;
     private final NetworkTopology topology;
@@ -128,8 +126,7 @@ public final class NodeSession {
 
     /** Whether the node is too old, and has never had a session. A member keeps its session, for the sake of its tasks. */
     public boolean isRefused(Node node) {
-        return isTooOld()
-                && (!node.hasDescription() || node.getStatus().getMessage().equals(JOIN_REFUSED));
+        return isTooOld() && (!node.hasDescription() || node.getStatus().getJoinRefused());
     }
 
     /** Returns the node object, marked READY unless the node is refused, and updated with this session's description and addresses. */
@@ -137,6 +134,7 @@ public final class NodeSession {
         NodeStatus.Builder status = node.getStatus().toBuilder()
                 .setState(NodeStatus.State.READY)
                 .clearMessage()
+                .clearJoinRefused()
                 .clearSince();
         if (!peer.address().isEmpty()) {
             status.setAddr(peer.address());
@@ -146,7 +144,9 @@ public final class NodeSession {
             // A node with a problem keeps its tasks, and gets no new tasks or volumes.
             ready.getDescriptionBuilder().setProblem(PreviousRelease.problem(description));
             if (isRefused(node)) {
-                return ready.setStatus(status.setState(NodeStatus.State.DOWN).setMessage(JOIN_REFUSED))
+                return ready.setStatus(status.setState(NodeStatus.State.DOWN)
+                                .setMessage("the join was refused")
+                                .setJoinRefused(true))
                         .build();
             }
         }

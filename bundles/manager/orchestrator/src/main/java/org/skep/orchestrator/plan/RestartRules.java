@@ -2,12 +2,13 @@ package org.skep.orchestrator.plan;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.RestartPolicy;
 import org.skep.protocol.RestartPolicy.RestartCondition;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 
 /** Decides whether an ended task is restarted, using only the tasks in the store. */
@@ -40,13 +41,17 @@ public final class RestartRules {
      * Returns whether the slot gets a new task after this task. Restart conditions and limits apply to tasks that exit
      * on their own. A task that was stopped or lost with its node is always replaced, unless the restart condition is
      * {@code none} and the task is not a job task. A temporarily stopped task ({@code Task.resting}) is always
-     * replaced, and so is a task that its node could not start.
+     * replaced, and so is a task that its node could not start. A job whose result is unknown may be unsafe to
+     * run twice.
      */
     public static boolean shouldRestart(Task task, Slot slot) {
         boolean neverStarted = task.getStatus().getState() == TaskState.REJECTED
                 && task.getStatus().getDisrupted();
         if (task.getResting() || neverStarted) {
             return true;
+        }
+        if (task.getStatus().getReason() == TaskStatus.Reason.RESULT_UNKNOWN) {
+            return false;
         }
         if (!TaskStates.exitedOnItsOwn(task)) {
             return TaskStates.isJobTask(task) || condition(task) != RestartCondition.NONE;
@@ -82,7 +87,7 @@ public final class RestartRules {
     private static List<Instant> restartTimesOfSpec(Task task, Slot slot) {
         return slot.tasks().stream()
                 .filter(other -> other.getSpecVersion().equals(task.getSpecVersion()))
-                .sorted(Comparator.comparing(TaskStates::createdAt))
+                .sorted(LogPosition.OLDEST_TASK_FIRST)
                 .skip(1)
                 .filter(Task::hasCrashLoop)
                 .map(TaskStates::createdAt)

@@ -3,6 +3,7 @@ package org.skep.orchestrator.plan;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
@@ -17,10 +18,9 @@ import org.skep.store.View;
 /** Predicates and timestamps for the state of a task. */
 public final class TaskStates {
 
-    /** Inactive tasks sort before active ones regardless of timestamps, because clocks may jump. */
+    /** Inactive tasks sort before active tasks. */
     public static final Comparator<Task> OLDEST_FIRST = Comparator.comparing(TaskStates::isActive)
-            .thenComparingLong(task -> task.getMeta().getCreatedAt().getSeconds())
-            .thenComparingInt(task -> task.getMeta().getCreatedAt().getNanos())
+            .thenComparing(LogPosition.OLDEST_TASK_FIRST)
             .thenComparing(Task::getId);
 
     private TaskStates() {}

@@ -17,6 +17,7 @@ import org.skep.orchestrator.plan.SlotKey;
 import org.skep.orchestrator.plan.TaskFactory;
 import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.DrainFailure;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.Relocation;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
@@ -185,7 +186,7 @@ public final class TaskMover implements Reconciler {
                     .get(SlotKey.of(task, service));
             moves.add(new Move(service, task, slot == null ? Optional.empty() : findReplacement(slot, task)));
         }
-        moves.sort(Comparator.comparing((Move move) -> TaskStates.createdAt(move.original()))
+        moves.sort(Comparator.comparing(Move::original, LogPosition.OLDEST_TASK_FIRST)
                 .thenComparingLong(move -> move.original().getSlot()));
         return moves;
     }

@@ -16,6 +16,7 @@ import org.skep.orchestrator.plan.SlotKey;
 import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.TaskStatus.Reason;
 import org.skep.protocol.Times;
 import org.skep.rules.volume.Sources;
 import org.skep.store.Change;
@@ -178,10 +179,12 @@ public final class DelayedStartReconciler implements Reconciler {
     }
 
     private boolean predecessorsStoppedOrTimedOut(PendingStart entry, View view) {
-        // Two writers could damage the data, so the wait for a writer has no limit.
+        // Two writers could damage the data, so the wait for a writer has no limit. Open requests have their own limit.
         return entry.predecessors.stream()
                 .flatMap(id -> view.tasks().get(id).stream())
                 .allMatch(task -> TaskStates.hasReleasedSlot(task, view)
-                        || entry.stopTimedOut && !new Sources(view).writesData(task));
+                        || entry.stopTimedOut
+                                && !new Sources(view).writesData(task)
+                                && task.getStatus().getReason() != Reason.OPEN_REQUESTS);
     }
 }

@@ -1,7 +1,6 @@
 package org.skep.orchestrator.restart;
 
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.skep.orchestrator.plan.Predecessors;
@@ -10,6 +9,7 @@ import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.TaskFactory;
 import org.skep.orchestrator.plan.TaskStates;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -137,7 +137,7 @@ public final class RestartSupervisor {
                 // A secret of the old revision has changed, so no task matches. The newer tasks are replaced canaries.
                 .or(() -> active.stream()
                         .filter(task -> !service.equals(plan.service()) && TaskStates.isRunning(task))
-                        .min(Comparator.comparing(TaskStates::createdAt)))
+                        .min(LogPosition.OLDEST_TASK_FIRST))
                 .ifPresent(kept -> active.stream()
                         .filter(task -> task != kept)
                         .forEach(task -> plan.setDesiredState(task, TaskState.SHUTDOWN)));

@@ -11,6 +11,7 @@ import java.util.Set;
 import org.skep.orchestrator.plan.TaskFactory;
 import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.AwaitedSteps;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
@@ -218,11 +219,12 @@ public final class PreStartReconciler implements Reconciler {
                 && service.getUpdateStatus().getState() == UpdateState.UPDATING
                 && service.hasPreviousSpec();
         if (rollBack) {
-            return UpdateSupervisor.rolledBack(tx, service, UpdateStates.describeFailure(task), timers.now());
+            return UpdateSupervisor.rolledBack(
+                    tx, service, UpdateStates.describeFailure(task), task.getId(), timers.now());
         }
         Service.Builder changed = service.toBuilder();
         changed.getPreStartBuilder().setFailed(true);
-        return UpdateStates.pausedByPreStart(changed.build(), task, timers.now());
+        return UpdateStates.pausedByPreStart(changed.build(), task, new LogPosition(tx.index(), timers.now()));
     }
 
     private static void setDesiredState(Transaction tx, Task task, TaskState state) {

@@ -8,10 +8,10 @@ import java.util.Optional;
 import org.skep.orchestrator.plan.RestartRules;
 import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.TaskStates;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.Times;
 import org.skep.store.View;
 
 /**
@@ -34,14 +34,14 @@ record SlotUpdate(
         Optional<Task> startingTask,
         Optional<Task> failure) {
 
-    static SlotUpdate of(Slot slot, Service service, View view, Instant updateStartedAt, Duration monitor) {
+    static SlotUpdate of(Slot slot, Service service, View view, LogPosition updateStart, Duration monitor) {
         boolean dirty = slot.isDirty(service, view);
         List<Task> newTasks = slot.tasks().stream()
                 .filter(task -> hasCurrentSpec(task, service))
                 // Ignore tasks that ended before this update started.
                 .filter(task -> !TaskStates.hasEnded(task)
-                        || !TaskStates.statusTime(task).isBefore(updateStartedAt))
-                .sorted(Comparator.comparing(TaskStates::createdAt))
+                        || !LogPosition.applied(task.getStatus()).isBefore(updateStart))
+                .sorted(LogPosition.OLDEST_TASK_FIRST)
                 .toList();
         // New slots and slots that a rebalancing is moving are not part of the update.
         boolean started = !newTasks.isEmpty()
@@ -123,12 +123,12 @@ record SlotUpdate(
 
     /** Returns whether the update found no working task in the slot. The reaper keeps the old task during the update. */
     boolean wasIdle(Service service) {
-        Instant start = Times.instant(service.getUpdateStatus().getStartedAt());
+        LogPosition start = LogPosition.started(service.getUpdateStatus());
         return slot.tasks().stream()
                 .filter(task -> !hasCurrentSpec(task, service))
-                .max(Comparator.comparing(TaskStates::createdAt))
+                .max(LogPosition.OLDEST_TASK_FIRST)
                 .filter(task -> !TaskStates.isActive(task)
-                                && Times.instant(task.getMeta().getUpdatedAt()).isBefore(start)
+                                && LogPosition.updated(task.getMeta()).isBefore(start)
                         || !task.getStatus().hasRunningSince()
                                 && (TaskStates.isUnassigned(task)
                                         || task.getStatus().getState() == TaskState.SHUTDOWN))

@@ -1,6 +1,5 @@
 package org.skep.orchestrator.update;
 
-import java.time.Instant;
 import java.util.Collection;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -8,8 +7,8 @@ import org.skep.orchestrator.plan.ModeOrchestrator;
 import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.SlotKey;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.Service;
-import org.skep.protocol.Times;
 import org.skep.store.View;
 
 /**
@@ -21,7 +20,7 @@ final class UpdateProgress {
     private final Service service;
     private final ModeOrchestrator mode;
     private final UpdateSettings settings;
-    private final Instant startedAt;
+    private final LogPosition start;
     private final SortedMap<SlotKey, SlotUpdate> slots = new TreeMap<>();
 
     UpdateProgress(ServicePlan plan, ModeOrchestrator mode) {
@@ -29,14 +28,14 @@ final class UpdateProgress {
         this.mode = mode;
         this.settings = UpdateSettings.of(service);
         // Without an update status, the update has not started, so tasks that have already ended do not count.
-        this.startedAt = service.hasUpdateStatus()
-                ? Times.instant(service.getUpdateStatus().getStartedAt())
-                : plan.now();
+        this.start = service.hasUpdateStatus()
+                ? LogPosition.started(service.getUpdateStatus())
+                : new LogPosition(plan.view().index() + 1, plan.now());
         plan.slots().values().forEach(slot -> put(plan.view(), slot));
     }
 
     private void put(View view, Slot slot) {
-        SlotUpdate update = SlotUpdate.of(slot, service, view, startedAt, settings.monitor());
+        SlotUpdate update = SlotUpdate.of(slot, service, view, start, settings.monitor());
         boolean included = update.started() || update.waiting() && mode.isUpdatable(view, service, slot);
         if (included) {
             slots.put(slot.key(), update);

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Set;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
@@ -43,12 +44,9 @@ public final class UpdateStates {
                 && !service.getUpdateStatus().getFailure().isEmpty();
     }
 
-    static Service started(Service service, Instant now) {
+    static Service started(Service service, LogPosition now) {
         return service.toBuilder()
-                .setUpdateStatus(UpdateStatus.newBuilder()
-                        .setState(UpdateState.UPDATING)
-                        .setStartedAt(Times.timestamp(now))
-                        .setMessage(IN_PROGRESS_MESSAGE))
+                .setUpdateStatus(now.start(UpdateState.UPDATING).setMessage(IN_PROGRESS_MESSAGE))
                 .build();
     }
 
@@ -71,21 +69,20 @@ public final class UpdateStates {
     static Service resumed(Service service) {
         UpdateStatus status = service.getUpdateStatus();
         Service resumed = service.toBuilder()
-                .setUpdateStatus(
-                        status.toBuilder().setMessage(IN_PROGRESS_MESSAGE).clearHeldBack())
+                .setUpdateStatus(status.toBuilder()
+                        .setMessage(IN_PROGRESS_MESSAGE)
+                        .clearHeldBack()
+                        .clearStopsFirst())
                 .build();
         return status.hasChecks() ? CheckedUpdates.with(resumed, status.getChecks()) : resumed;
-    }
-
-    /** Returns whether the status message already notes that old tasks stop first despite the start-first order. */
-    static boolean hasStopsFirstNote(Service service) {
-        return service.getUpdateStatus().getMessage().endsWith(STOPS_FIRST_NOTE);
     }
 
     static Service withStopsFirstNote(Service service) {
         UpdateStatus status = service.getUpdateStatus();
         return service.toBuilder()
-                .setUpdateStatus(status.toBuilder().setMessage(status.getMessage() + STOPS_FIRST_NOTE))
+                .setUpdateStatus(status.toBuilder()
+                        .setMessage(status.getMessage() + STOPS_FIRST_NOTE)
+                        .setStopsFirst(true))
                 .build();
     }
 
@@ -102,13 +99,14 @@ public final class UpdateStates {
     }
 
     static Service pausedByFailure(Service service, Task failed) {
-        return pausedWithReason(service, "due to failure or early termination of task " + failed.getId());
+        return withFailedTask(
+                pausedWithReason(service, "due to failure or early termination of task " + failed.getId()), failed);
     }
 
     /** Also pauses a new service, which has no update in progress, so that the failure is reported in the same way. */
-    static Service pausedByPreStart(Service service, Task failed, Instant now) {
-        return pausedWithReason(
-                SpecsInUse.isUpdating(service) ? service : started(service, now), describeFailure(failed));
+    static Service pausedByPreStart(Service service, Task failed, LogPosition now) {
+        Service updating = SpecsInUse.isUpdating(service) ? service : started(service, now);
+        return withFailedTask(pausedWithReason(updating, describeFailure(failed)), failed);
     }
 
     /**
@@ -127,10 +125,15 @@ public final class UpdateStates {
     static Service pausedByTimeout(Service service, Task overdue, Duration limit) {
         TaskStatus status = overdue.getStatus();
         String reason = status.getErr().isEmpty() ? status.getMessage() : status.getErr();
-        return pausedWithReason(
-                service,
-                "because task " + overdue.getId() + " is not running after " + format(limit)
-                        + (reason.isEmpty() ? "" : ": " + reason));
+        String cause = "because task " + overdue.getId() + " is not running after " + format(limit)
+                + (reason.isEmpty() ? "" : ": " + reason);
+        return withFailedTask(pausedWithReason(service, cause), overdue);
+    }
+
+    private static Service withFailedTask(Service service, Task failed) {
+        return service.toBuilder()
+                .setUpdateStatus(service.getUpdateStatus().toBuilder().setFailedTaskId(failed.getId()))
+                .build();
     }
 
     static String format(Duration duration) {
@@ -146,10 +149,12 @@ public final class UpdateStates {
                 .build();
     }
 
-    static Service rolledBack(Service service, String cause, Instant now) {
+    /** @param failedTaskId empty if no task has caused the rollback */
+    static Service rolledBack(Service service, String cause, String failedTaskId, LogPosition now) {
         return RollbackTransition.apply(
                 RollbackTransition.discardUpdate(service, service.getPreviousSpec()),
-                RollbackTransition.started("update rolled back " + cause, Times.timestamp(now))
+                RollbackTransition.started("update rolled back " + cause, now)
+                        .setFailedTaskId(failedTaskId)
                         .setFailure(service.getUpdateStatus().getFailure()));
     }
 }

@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 import org.skep.orchestrator.plan.ModeOrchestrator;
 import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.SlotKey;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.Times;
@@ -113,7 +114,8 @@ public final class UpdateSupervisor {
             inProgress.put(service.getId(), progress);
             step(progress);
         } else if (hasDirtySlot(plan) && new RollingUpdate(plan, new UpdateProgress(plan, mode)).isNeeded()) {
-            updateService(service, (tx, current) -> UpdateStates.started(current, plan.now()));
+            updateService(
+                    service, (tx, current) -> UpdateStates.started(current, new LogPosition(tx.index(), plan.now())));
         }
     }
 
@@ -136,16 +138,17 @@ public final class UpdateSupervisor {
         if (service.getUpdateStatus().getImage().getMissing()) {
             // The failure action "continue" would stop every working task, so that action also pauses.
             String cause = "because " + service.getUpdateStatus().getFailure();
-            applyFailureAction(progress, cause, current -> UpdateStates.pausedWithReason(current, cause));
+            applyFailureAction(progress, cause, "", current -> UpdateStates.pausedWithReason(current, cause));
         } else if (failure.isPresent() && progress.settings().onFailure() != FailureAction.CONTINUE) {
             Task failed = failure.get();
             applyFailureAction(
                     progress,
                     UpdateStates.describeFailure(failed),
+                    failed.getId(),
                     current -> UpdateStates.pausedByFailure(current, failed));
         } else if (UpdateStates.hasFailedCheck(service) && progress.settings().onFailure() != FailureAction.CONTINUE) {
             String cause = "because " + service.getUpdateStatus().getFailure();
-            applyFailureAction(progress, cause, current -> UpdateStates.pausedWithReason(current, cause));
+            applyFailureAction(progress, cause, "", current -> UpdateStates.pausedWithReason(current, cause));
         } else if (overdue.isPresent()) {
             Duration limit = progress.settings().maxWait().orElseThrow();
             // Read the task again: the task's error may have changed since the last state change.
@@ -183,7 +186,7 @@ public final class UpdateSupervisor {
             return;
         }
         recordDependencyWait(service, unmetDependency);
-        if (update.stopsFirst() && !UpdateStates.hasStopsFirstNote(service)) {
+        if (update.stopsFirst() && !service.getUpdateStatus().getStopsFirst()) {
             updateService(service, (tx, current) -> UpdateStates.withStopsFirstNote(current));
         }
         progress.refresh(store.view(), plan.affectedSlots());
@@ -259,7 +262,8 @@ public final class UpdateSupervisor {
         return waitingForDependencies;
     }
 
-    private void applyFailureAction(UpdateProgress progress, String cause, UnaryOperator<Service> pause)
+    private void applyFailureAction(
+            UpdateProgress progress, String cause, String failedTaskId, UnaryOperator<Service> pause)
             throws InterruptedException {
         Service service = progress.service();
         boolean rollBack = progress.settings().onFailure() == FailureAction.ROLLBACK
@@ -267,12 +271,14 @@ public final class UpdateSupervisor {
                 && service.hasPreviousSpec();
         updateService(
                 service,
-                (tx, current) -> rollBack ? rolledBack(tx, current, cause, timers.now()) : pause.apply(current));
+                (tx, current) ->
+                        rollBack ? rolledBack(tx, current, cause, failedTaskId, timers.now()) : pause.apply(current));
     }
 
-    static Service rolledBack(Transaction tx, Service service, String cause, Instant now) {
+    static Service rolledBack(Transaction tx, Service service, String cause, String failedTaskId, Instant now) {
         long targetRevision = Revisions.findOrigin(tx, service, service.getPreviousSpec());
-        return Revisions.record(tx, UpdateStates.rolledBack(service, cause, now), Revisions.SWARM, targetRevision);
+        Service rolledBack = UpdateStates.rolledBack(service, cause, failedTaskId, new LogPosition(tx.index(), now));
+        return Revisions.record(tx, rolledBack, Revisions.SWARM, targetRevision);
     }
 
     /**

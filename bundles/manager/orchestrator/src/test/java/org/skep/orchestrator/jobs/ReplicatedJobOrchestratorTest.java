@@ -95,6 +95,20 @@ class ReplicatedJobOrchestratorTest {
     }
 
     @Test
+    void jobWithUnknownResultDoesNotRunAgain() {
+        swarm.create(job(1, 1));
+        Task.Builder ended = task(0).toBuilder();
+        ended.getStatusBuilder().setState(TaskState.FAILED).setReason(TaskStatus.Reason.RESULT_UNKNOWN);
+
+        swarm.store.write(tx -> tx.update(ended.build()));
+        swarm.advance(Duration.ofMinutes(1));
+        swarm.failOver();
+        swarm.advance(Duration.ofMinutes(1));
+
+        assertThat(swarm.tasks("job")).extracting(Task::getId).containsExactly(ended.getId());
+    }
+
+    @Test
     void reusesSlotOfDeletedTask() {
         swarm.create(job(2, 4));
         Task second = swarm.running("job").get(1);

@@ -9,6 +9,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.TaskStatus.Reason;
 import org.skep.protocol.Times;
 import org.skep.rules.ConstraintRejection;
 import org.skep.rules.placement.SpecKey;
@@ -45,7 +46,7 @@ public final class RecentFailures {
             Instant time = Times.instant(after.getStatus().getAppliedAt());
             oldestFirst.add(new Failure(key, after.getNodeId(), time));
             counts.computeIfAbsent(key, k -> new HashMap<>()).merge(after.getNodeId(), 1, Integer::sum);
-            if (isPullFailure(after)) {
+            if (after.getStatus().getReason() == Reason.IMAGE_UNAVAILABLE) {
                 failedPulls
                         .computeIfAbsent(key, k -> new HashMap<>())
                         .merge(after.getNodeId(), time, (one, other) -> one.isAfter(other) ? one : other);
@@ -63,12 +64,6 @@ public final class RecentFailures {
         boolean hasSlot = task.getSlot() != 0;
         boolean failed = state == TaskState.FAILED || state == TaskState.REJECTED;
         return hasSlot && failed && !task.getStatus().getDisrupted() && !ConstraintRejection.test(task);
-    }
-
-    /** Returns whether a node rejected the task because of its image. Nodes report only the text of an error. */
-    private static boolean isPullFailure(Task task) {
-        String error = task.getStatus().getErr();
-        return error.startsWith("no such image: ") || error.contains(" is not on this node and cannot be pulled");
     }
 
     /** Returns the IDs of the nodes that recently failed to pull the image of this spec. */

@@ -1,11 +1,10 @@
 package org.skep.scheduler.volume;
 
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.Times;
 import org.skep.rules.placement.NodeFilter;
 import org.skep.rules.placement.PlacementNode;
 import org.skep.rules.placement.TaskRequirements;
@@ -15,12 +14,7 @@ import org.skep.store.View;
 /** The earlier tasks of a pending task's slot. */
 record SlotHistory(View view, Task task, Optional<Task> previous) {
     SlotHistory(View view, Task task) {
-        this(
-                view,
-                task,
-                assigned(view, task)
-                        .max(Comparator.comparing(
-                                other -> Times.instant(other.getMeta().getCreatedAt()))));
+        this(view, task, assigned(view, task).max(LogPosition.OLDEST_TASK_FIRST));
     }
 
     private static Stream<Task> assigned(View view, Task task) {

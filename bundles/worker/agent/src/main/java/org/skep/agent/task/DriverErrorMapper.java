@@ -5,6 +5,7 @@ import org.skep.agent.support.InterruptibleWork;
 import org.skep.agent.task.TaskStateMachine.Outcome;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.RuntimeDriver;
+import org.skep.protocol.TaskStatus.Reason;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,7 +51,13 @@ final class DriverErrorMapper {
         }
         if (failure instanceof SkepException known) {
             String line = oneLine(known.line());
-            return known.code().equals(RuntimeDriver.UNAVAILABLE) ? new Outcome.Retry(line) : new Outcome.Failed(line);
+            return switch (known.code()) {
+                case RuntimeDriver.UNAVAILABLE -> new Outcome.Retry(line);
+                case RuntimeDriver.UNHEALTHY -> new Outcome.Retry(line, Reason.UNHEALTHY);
+                case RuntimeDriver.IMAGE_NOT_FOUND, RuntimeDriver.IMAGE_UNAVAILABLE ->
+                    new Outcome.Failed(line, Reason.IMAGE_UNAVAILABLE);
+                default -> new Outcome.Failed(line);
+            };
         }
         LOG.error("a driver failed unexpectedly for task {}", taskId, failure);
         return new Outcome.Failed(

@@ -4,6 +4,7 @@ import java.util.Optional;
 import org.skep.api.runtime.TaskExit;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
+import org.skep.protocol.TaskStatus.Reason;
 
 /**
  * The worker's task state machine, as pure functions: the next action for a state, and the status after an action's
@@ -39,10 +40,18 @@ public final class TaskStateMachine {
         record Waiting(String reason) implements Outcome {}
 
         /** The action failed temporarily, and is retried after a delay. */
-        record Retry(String reason) implements Outcome {}
+        record Retry(String reason, Reason code) implements Outcome {
+            Retry(String reason) {
+                this(reason, Reason.BLOCKED);
+            }
+        }
 
         /** The action failed permanently. */
-        record Failed(String error) implements Outcome {}
+        record Failed(String error, Reason code) implements Outcome {
+            Failed(String error) {
+                this(error, Reason.REASON_NONE);
+            }
+        }
 
         /** The task ended. */
         record Exited(TaskExit exit) implements Outcome {}
@@ -83,9 +92,10 @@ public final class TaskStateMachine {
 
     /** Returns the status of a starting task that waits for a driver's call, or whose call has returned. */
     static TaskStatus statusWhileWaiting(TaskStatus status, Optional<String> call) {
+        Reason reason = call.isPresent() ? Reason.BLOCKED : Reason.REASON_NONE;
         return switch (status.getState()) {
-            case PREPARING -> withMessage(status, call.orElse("preparing"));
-            case STARTING -> withMessage(status, call.orElse("starting"));
+            case PREPARING -> withMessage(status, call.orElse("preparing"), reason);
+            case STARTING -> withMessage(status, call.orElse("starting"), reason);
             default -> status;
         };
     }
@@ -100,10 +110,10 @@ public final class TaskStateMachine {
             return status;
         }
         if (outcome instanceof Outcome.Waiting waiting) {
-            return withMessage(status, waiting.reason());
+            return withMessage(status, waiting.reason(), Reason.BLOCKED);
         }
         if (outcome instanceof Outcome.Retry retry) {
-            TaskStatus updated = withMessage(status, retry.reason());
+            TaskStatus updated = withMessage(status, retry.reason(), retry.code());
             // Set the error, so that a user who waits for the task sees what blocks it.
             return action == Action.START && updated != status
                     ? updated.toBuilder().setErr(retry.reason()).build()
@@ -116,7 +126,10 @@ public final class TaskStateMachine {
             // A failure before STARTING makes the task REJECTED. A later failure makes the task FAILED.
             TaskState terminal =
                     status.getState().getNumber() < TaskState.STARTING_VALUE ? TaskState.REJECTED : TaskState.FAILED;
-            return advanceTo(status, terminal).setErr(failed.error()).build();
+            return advanceTo(status, terminal)
+                    .setErr(failed.error())
+                    .setReason(failed.code())
+                    .build();
         }
         return switch (action) {
             case ACCEPT -> withState(status, TaskState.ACCEPTED, "accepted");
@@ -149,16 +162,16 @@ public final class TaskStateMachine {
         return advanceTo(status, state).setMessage(message).build();
     }
 
-    private static TaskStatus withMessage(TaskStatus status, String message) {
-        return status.getMessage().equals(message)
+    static TaskStatus withMessage(TaskStatus status, String message, Reason reason) {
+        return status.getMessage().equals(message) && status.getReason() == reason
                 ? status
-                : status.toBuilder().setMessage(message).build();
+                : status.toBuilder().setMessage(message).setReason(reason).build();
     }
 
     private static TaskStatus.Builder advanceTo(TaskStatus status, TaskState state) {
         if (state.getNumber() < status.getState().getNumber()) {
             throw new IllegalStateException("from " + status.getState() + " back to " + state);
         }
-        return status.toBuilder().setState(state).clearErr();
+        return status.toBuilder().setState(state).clearErr().clearReason();
     }
 }

@@ -11,6 +11,7 @@ import org.skep.control.server.volume.VolumeMountValidator;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.Endpoint;
 import org.skep.protocol.JobStatus;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -156,9 +157,8 @@ public record ServiceWriter(
                         || tx.tasks().ofService(service.getId()).stream()
                                 .filter(task -> task.getDesiredState().getNumber() <= TaskState.RUNNING_VALUE)
                                 .anyMatch(task -> Outdated.test(task, service, tx.nodes()::get)))) {
-            changed.setUpdateStatus(UpdateStatus.newBuilder()
-                    .setState(UpdateStatus.UpdateState.UPDATING)
-                    .setStartedAt(now)
+            changed.setUpdateStatus(new LogPosition(tx.index(), Times.instant(now))
+                    .start(UpdateStatus.UpdateState.UPDATING)
                     .setRetried(retried)
                     .setMessage("update in progress"));
         }
@@ -170,7 +170,8 @@ public record ServiceWriter(
         Service.Builder changed = service.toBuilder();
         ServiceSpecUpdater.apply(tx, changed, ManagedScaling.keep(tx, service, spec), service);
         JobVersions.startNextIteration(changed, now());
-        UpdateStatus.Builder status = RollbackTransition.started("manually requested rollback", now());
+        UpdateStatus.Builder status = RollbackTransition.started(
+                "manually requested rollback", new LogPosition(tx.index(), Times.instant(now())));
         tx.update(Revisions.record(tx, RollbackTransition.apply(changed, status), by, target.getNumber()));
         new RollbackWriter(tx, Set.of()).skipCompletedWork(service);
         return new UpdateHoldWriter(tx).afterRollback(service);

@@ -160,7 +160,9 @@ class ServiceExplainerTest {
         drained.getSpecBuilder().setAvailability(NodeSpec.Availability.DRAIN);
         manager.store.write(tx -> tx.update(drained.build()));
         String error = "no suitable node (1 node not available for new tasks)";
-        manager.givenTask(webTask("t1", TaskState.PENDING, error).clearNodeId());
+        Task.Builder pending = webTask("t1", TaskState.PENDING, error).clearNodeId();
+        pending.getStatusBuilder().setReason(TaskStatus.Reason.NODES_UNAVAILABLE);
+        manager.givenTask(pending);
 
         List<String> reasons = only("web").getReasonsList();
 

@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ContainerConfig;
+import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.TaskFile;
 
 /** Converts engine errors to one-line messages for users. */
@@ -88,10 +89,11 @@ public final class EngineErrors {
         if (cause instanceof NotFoundException
                 || reason.contains("manifest unknown")
                 || reason.contains("access denied")) {
-            return SkepException.external("IMAGE_NOT_FOUND", "no such image: " + image + ": " + reason, "", cause);
+            return SkepException.external(
+                    RuntimeDriver.IMAGE_NOT_FOUND, "no such image: " + image + ": " + reason, "", cause);
         }
         return SkepException.external(
-                "IMAGE_UNAVAILABLE",
+                RuntimeDriver.IMAGE_UNAVAILABLE,
                 "image " + image + " is not on this node and cannot be pulled: " + reason,
                 "",
                 cause);

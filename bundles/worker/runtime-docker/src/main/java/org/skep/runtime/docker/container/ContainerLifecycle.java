@@ -180,7 +180,7 @@ public final class ContainerLifecycle {
      * Waits until the container is healthy or has exited.
      *
      * @throws SkepException {@code TASK_UNHEALTHY} if the container was stopped as unhealthy before it was ever
-     *     healthy; {@link RuntimeDriver#UNAVAILABLE} if the container is unhealthy but keeps running, and may still
+     *     healthy; {@link RuntimeDriver#UNHEALTHY} if the container is unhealthy but keeps running, and may still
      *     become healthy
      */
     void awaitHealthy() throws InterruptedException {
@@ -193,7 +193,7 @@ public final class ContainerLifecycle {
             throw SkepException.external("TASK_UNHEALTHY", unhealthyReason, "", null);
         }
         if (!healthyOrExited.isDone()) {
-            throw SkepException.external(RuntimeDriver.UNAVAILABLE, firstUnhealthy.join(), "", null);
+            throw SkepException.external(RuntimeDriver.UNHEALTHY, firstUnhealthy.join(), "", null);
         }
     }
 

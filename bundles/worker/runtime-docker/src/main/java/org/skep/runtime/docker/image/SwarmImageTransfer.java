@@ -120,7 +120,7 @@ public final class SwarmImageTransfer {
             pinned = SwarmImageName.parse(current.resolve(requested).reference());
         } catch (SkepException e) {
             throw e.code().equals(ErrorCodes.NOT_FOUND)
-                    ? SkepException.external("IMAGE_NOT_FOUND", "no such image: " + image, e.hint(), e)
+                    ? SkepException.external(RuntimeDriver.IMAGE_NOT_FOUND, "no such image: " + image, e.hint(), e)
                     : EngineErrors.pullFailure(image, e.getMessage(), e);
         }
         String localName = localName(pinned.toString());
