@@ -37,6 +37,7 @@ import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.TaskStatus;
 import org.skep.protocol.network.HostNetwork;
 import org.skep.protocol.network.NamedTask;
 import org.skep.protocol.reach.NetworkPath;
@@ -270,6 +271,24 @@ class WorkerNetworksTest extends WorkerTestBase {
         manager.sendAssignments(topology(notServing("t1")));
         eventually("the map has arrived", () -> !networks.mayRouteTo("t1"));
         assertStopsWithin(DRAIN_POLL_INTERVAL);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void waitsForOpenRequestsUntilTheLimit(boolean requestsEnd) {
+        runServingTask();
+        AtomicReference<Duration> limit = new AtomicReference<>(Duration.ofSeconds(20));
+        networks.delayStops((service, task) -> task.equals("t1") ? limit.get() : Duration.ZERO);
+        requestStop(/* removed= */ false);
+
+        assertRunsFor(Duration.ofSeconds(15));
+        eventually(
+                "the wait is reported",
+                () -> manager.status("t1").orElseThrow().getReason() == TaskStatus.Reason.OPEN_REQUESTS);
+        if (requestsEnd) {
+            limit.set(Duration.ZERO);
+        }
+        assertStopsWithin(requestsEnd ? DRAIN_POLL_INTERVAL : Duration.ofSeconds(5));
     }
 
     @Test

@@ -30,7 +30,8 @@ final class UnansweredRequests {
     static final String STREAM_TABLE =
             "backend streams\n    stick-table type string len 64 size 100k expire 30m store conn_cnt,conn_cur\n";
 
-    private static final Pattern STREAM_ENTRY = Pattern.compile("key=(\\S+) .*conn_cnt=(\\d+) conn_cur=(\\d+)");
+    /** Has the server, the number of its streams, and the number of those that are open. */
+    static final Pattern STREAM_ENTRY = Pattern.compile("key=(\\S+) .*conn_cnt=(\\d+) conn_cur=(\\d+)");
 
     /** The columns of {@code show stat} that count the other ends of a session. One session can add to two columns. */
     private static final List<String> RESULTS = List.of(

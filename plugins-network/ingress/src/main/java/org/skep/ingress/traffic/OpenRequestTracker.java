@@ -36,6 +36,13 @@ public final class OpenRequestTracker {
         }
     }
 
+    /** Returns the IDs of the tasks that had open requests in a replaced process. */
+    public synchronized List<String> tasksOfReplacedProcesses() {
+        return ofReplacedProcesses.keySet().stream()
+                .filter(task -> ofReplacedProcesses.get(task).unfinished() > 0)
+                .toList();
+    }
+
     synchronized OpenRequests total(List<String> tasks) {
         return tasks.stream()
                 .map(task -> current.getOrDefault(task, OpenRequests.NONE)

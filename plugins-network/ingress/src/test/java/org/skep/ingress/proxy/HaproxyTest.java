@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.api.testing.Eventually;
 import org.skep.api.testing.Requires;
 import org.skep.ingress.route.RouteParser;
 import org.skep.ingress.route.Site;
@@ -298,6 +299,26 @@ class HaproxyTest extends HaproxyFixture {
 
             assertThat(EchoTask.readHead(in)).contains(" 200 ", "text/event-stream");
             assertThat(in.readLine()).isEqualTo("data: first");
+        }
+    }
+
+    @Test
+    void taskIsBusyUntilItsRequestsOtherThanStreamsHaveEnded() throws Exception {
+        apply();
+        TaskSessions sessions = new TaskSessions(haproxy.findRunning().orElseThrow());
+        assertThat(sessions.busyTasks()).contains("first");
+        try (Socket stream = connect(httpPort)) {
+            EchoTask.write(stream, "GET / HTTP/1.1\r\nHost: a.test\r\nAccept: text/event-stream\r\n\r\n");
+            EchoTask.readHead(EchoTask.reader(stream));
+            try (Socket slow = connect(httpPort)) {
+                EchoTask.write(slow, "GET /hang HTTP/1.1\r\nHost: a.test\r\n\r\n");
+                first.awaitRequest("GET /hang");
+                tasks.remove("first");
+                apply();
+                assertThat(sessions.busyTasks()).contains("first");
+            }
+            Eventually.eventually(
+                    "the task is idle", () -> !sessions.busyTasks().contains("first"));
         }
     }
 

@@ -44,6 +44,8 @@ import org.skep.ingress.RouteExtension;
 import org.skep.ingress.certificate.CertificateController;
 import org.skep.ingress.dns.DnsChallenges;
 import org.skep.ingress.dns.DnsCleanupController;
+import org.skep.ingress.drain.DrainController;
+import org.skep.ingress.drain.DrainOption;
 import org.skep.ingress.release.CanarySplitController;
 import org.skep.ingress.release.ClosedPortCheck;
 import org.skep.ingress.release.ErrorRateCheck;
@@ -134,6 +136,7 @@ public final class SimulatedManager implements AutoCloseable {
                 new ServiceWriter(new PlacementStrategyRegistry(), control.drivers(), loops.clock()),
                 (owner, user, service, change) -> {});
         extend(plugins, "ingress", new RouteExtension(plugin("ingress"), bindings -> Set.of()));
+        extend(plugins, "ingress", new DrainOption());
         extend(plugins, "ingress", new ReleaseOptions(plugin("ingress")));
         extend(plugins, "image-updates", new TagExtension(plugin("image-updates")));
         extend(plugins, "releases", new CanaryOptions());
@@ -190,6 +193,7 @@ public final class SimulatedManager implements AutoCloseable {
                         new CertificateController(),
                         new DnsCleanupController(new DnsChallenges()),
                         new CanarySplitController(),
+                        new DrainController(noProxies),
                         new ClosedPortCheck(noProxies, tasks -> Map.of()),
                         new ErrorRateCheck(noProxies, tasks -> Map.of()))
                 .forEach(controller -> run("ingress", controller));

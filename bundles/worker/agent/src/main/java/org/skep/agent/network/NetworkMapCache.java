@@ -34,6 +34,7 @@ import org.skep.protocol.AssignmentChange.AssignmentAction;
 import org.skep.protocol.AssignmentsMessage;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
+import org.skep.protocol.Task;
 import org.skep.protocol.network.HostPeer;
 import org.skep.store.loop.Loop;
 import org.skep.store.loop.ThreadLoops;
@@ -56,6 +57,8 @@ public final class NetworkMapCache implements SwarmNetworks, AssignedNetworks {
     private final Loop loop;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final List<Supplier<Optional<NetworkMap>>> appliedMaps = new CopyOnWriteArrayList<>();
+
+    private final List<StopDelay> stopDelays = new CopyOnWriteArrayList<>();
 
     // Guarded by this.
     private final Map<String, AssignmentChange> assignments = new HashMap<>();
@@ -127,6 +130,18 @@ public final class NetworkMapCache implements SwarmNetworks, AssignedNetworks {
             listeners.remove(listener);
             appliedMaps.remove(applied);
         };
+    }
+
+    @Override
+    public Follower delayStops(StopDelay delay) {
+        stopDelays.add(delay);
+        return () -> stopDelays.remove(delay);
+    }
+
+    /** Whether a proxy delays the stop signal of a task that has waited for this time. */
+    public boolean delaysStop(Task task, Duration waited) {
+        return stopDelays.stream()
+                .anyMatch(delay -> waited.compareTo(delay.limit(task.getServiceId(), task.getId())) < 0);
     }
 
     /** Whether this host's DNS server, load balancing rules or proxies may still send new connections to the task. */

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Delays stopping a task until no host routes new connections to the task. The first wait lasts until this host has
  * applied rules that exclude the task. Other hosts do not report their rules, so a fixed delay follows, unless no other
- * task of the service is receiving traffic.
+ * task of the service is receiving traffic. Finally, a proxy can let the task finish its open requests.
  */
 final class ConnectionDrain {
 
@@ -37,6 +37,24 @@ final class ConnectionDrain {
         this.loop = loop;
         this.networks = networks;
         this.attachments = attachments;
+    }
+
+    /**
+     * Like {@link #drained}, and also waits for open requests. Proxies report only on assigned tasks.
+     *
+     * @param onLongWait runs on the event loop while open requests take longer than the fixed delay
+     */
+    boolean idle(WorkerTask record, Runnable retry, Runnable onLongWait) {
+        Task task = record.getTask();
+        if (drained(record, retry)
+                && task.getStatus().getState() == TaskState.RUNNING
+                && networks.delaysStop(task, waited)) {
+            if (waited.compareTo(DRAIN_DELAY) > 0) {
+                onLongWait.run();
+            }
+            schedule(POLL_INTERVAL, retry);
+        }
+        return !timerPending;
     }
 
     /**

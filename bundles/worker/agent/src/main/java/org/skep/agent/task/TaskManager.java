@@ -267,7 +267,7 @@ public final class TaskManager {
             return;
         }
         Action action = TaskStateMachine.nextAction(status().getState(), task().getDesiredState());
-        if (action == Action.STOP && !drain.drained(record.content(), this::advance)) {
+        if (action == Action.STOP && !drain.idle(record.content(), this::advance, this::reportOpenRequests)) {
             return;
         }
 
@@ -294,6 +294,10 @@ public final class TaskManager {
                 run(action);
             }
         }
+    }
+
+    private void reportOpenRequests() {
+        setStatus(TaskStateMachine.withMessage(status(), "finishing open requests", TaskStatus.Reason.OPEN_REQUESTS));
     }
 
     private void onCleanedUp(Outcome outcome) {
@@ -398,7 +402,9 @@ public final class TaskManager {
                         && task().hasJobIteration()
                         && (ended.exit().disrupted()
                                 || record.hostRestarted() && context.drivers().hasLocalEngine())
-                ? new Outcome.Exited(new TaskExit(0, "its host or engine stopped before the job was seen to end", true))
+                ? new Outcome.Failed(
+                        "task: the result is unknown, because the job exited with 0 when it may have been stopped",
+                        TaskStatus.Reason.RESULT_UNKNOWN)
                 : outcome;
     }
 
@@ -445,8 +451,10 @@ public final class TaskManager {
             return;
         }
         // Disrupted means that an external event, such as a host reboot, ended the task.
-        boolean disrupted =
-                status.getDisrupted() || TaskStateMachine.isTerminal(status.getState()) && record.hostRestarted();
+        boolean disrupted = status.getDisrupted()
+                || TaskStateMachine.isTerminal(status.getState())
+                        && record.hostRestarted()
+                        && status.getReason() != TaskStatus.Reason.RESULT_UNKNOWN;
         TaskStatus stamped = status.toBuilder()
                 .setTimestamp(Times.timestamp(context.clock().instant()))
                 .setDisrupted(disrupted)

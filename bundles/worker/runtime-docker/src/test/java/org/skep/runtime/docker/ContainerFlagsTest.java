@@ -213,6 +213,7 @@ class ContainerFlagsTest {
                         .user("nobody")
                         .groups(List.of("7"))
                         .stopSignal("SIGINT")
+                        .stopGracePeriod(Duration.ofMillis(59_100))
                         .tty(true)
                         .readOnly(true)
                         .init(Optional.of(true))
@@ -226,6 +227,7 @@ class ContainerFlagsTest {
         assertThat(config.path("WorkingDir").asText()).isEqualTo("/tmp");
         assertThat(config.path("User").asText()).isEqualTo("nobody");
         assertThat(config.path("StopSignal").asText()).isEqualTo("SIGINT");
+        assertThat(config.path("StopTimeout").asInt()).isEqualTo(60);
         assertThat(config.path("Tty").asBoolean()).isTrue();
         assertThat(config.at("/Labels/a").asText()).isEqualTo("b");
         JsonNode host = container.path("HostConfig");

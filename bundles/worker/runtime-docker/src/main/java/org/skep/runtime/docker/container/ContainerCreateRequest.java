@@ -91,7 +91,8 @@ public final class ContainerCreateRequest {
                 .put("Hostname", container.hostname())
                 .put("WorkingDir", container.workdir())
                 .put("User", container.user())
-                .put("StopSignal", container.stopSignal());
+                .put("StopSignal", container.stopSignal())
+                .put("StopTimeout", stopTimeoutSeconds(container));
         labels().forEach(config.putObject("Labels")::put);
         HostConfigMapper.putList(config, "Env", container.env());
         HostConfigMapper.putList(config, "Cmd", container.args());
@@ -147,6 +148,12 @@ public final class ContainerCreateRequest {
                 .put("Retries", check.retries())
                 .put("StartPeriod", check.startPeriod().toNanos())
                 .put("StartInterval", check.startInterval().toNanos());
+    }
+
+    /** Returns the grace period, rounded up. */
+    static int stopTimeoutSeconds(ContainerConfig container) {
+        return (int) Math.min(
+                Integer.MAX_VALUE, container.stopGracePeriod().plusMillis(999).toSeconds());
     }
 
     static String portKey(PublishedPort port) {

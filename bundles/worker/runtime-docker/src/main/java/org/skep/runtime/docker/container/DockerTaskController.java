@@ -10,7 +10,6 @@ import com.github.dockerjava.api.exception.NotModifiedException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -466,10 +465,7 @@ public final class DockerTaskController implements TaskController {
 
     private void stopContainer(String id) throws InterruptedException {
         try {
-            Duration grace = task.container().stopGracePeriod();
-            // Round the grace period up to whole seconds.
-            int seconds =
-                    (int) Math.min(Integer.MAX_VALUE, grace.plusMillis(999).toSeconds());
+            int seconds = ContainerCreateRequest.stopTimeoutSeconds(task.container());
             engine.call(
                     client -> client.stopContainerCmd(id).withTimeout(seconds).exec());
         } catch (NotModifiedException | NotFoundException e) {
