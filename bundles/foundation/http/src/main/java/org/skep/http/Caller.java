@@ -1,5 +1,6 @@
 package org.skep.http;
 
+import java.util.List;
 import java.util.function.Supplier;
 import org.skep.api.command.Role;
 
@@ -8,5 +9,11 @@ import org.skep.api.command.Role;
  *
  * @param role evaluated for every request, because an admin may change the role
  * @param origin the client's address, such as 10.0.0.7:51234
+ * @param keyIds the key of a swarm user's login, which the leader checks again; otherwise empty
  */
-public record Caller(String user, Supplier<Role> role, String origin) {}
+public record Caller(String user, Supplier<Role> role, String origin, List<String> keyIds) {
+
+    public Caller(String user, Supplier<Role> role, String origin) {
+        this(user, role, origin, List.of());
+    }
+}

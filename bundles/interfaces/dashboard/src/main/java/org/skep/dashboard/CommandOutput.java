@@ -31,7 +31,14 @@ final class CommandOutput {
 
     Visitor visitor(DashboardUser user, byte[] input) {
         return new Visitor(
-                user.name(), user.role(), user.origin(), new ByteArrayInputStream(input), out, err, Optional.empty());
+                user.name(),
+                user.role(),
+                user.origin(),
+                new ByteArrayInputStream(input),
+                out,
+                err,
+                Optional.empty(),
+                user.keyIds());
     }
 
     /** Sends the last lines and the exit status. Returns the digest that identifies the output and the version as a preview. */

@@ -65,7 +65,8 @@ final class ConsoleSessions {
                     terminal.input(),
                     out,
                     new CrLfOutputStream(out),
-                    Optional.of(terminal));
+                    Optional.of(terminal),
+                    user.keyIds());
             CommandThread.run(
                     "skep-dashboard-console-" + user.name(),
                     exchange,

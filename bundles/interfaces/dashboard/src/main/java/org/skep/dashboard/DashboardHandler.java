@@ -27,7 +27,6 @@ import org.skep.api.monitor.DashboardRoute;
 import org.skep.api.monitor.History;
 import org.skep.control.Control;
 import org.skep.control.access.Permission;
-import org.skep.control.access.Principal;
 import org.skep.http.Exchange;
 import org.skep.overview.PluginPanels;
 import org.skep.overview.snapshot.ClusterSnapshot;
@@ -162,7 +161,7 @@ public final class DashboardHandler {
 
     /** Returns a client of the Control API that acts for the user. */
     private static <T> T readAs(DashboardUser user, Supplier<T> client) {
-        return new Principal(user.name(), user.role()).get(client);
+        return user.principal().get(client);
     }
 
     /** A stream ends when its user's stacks change. The browser then reconnects. */
@@ -232,7 +231,8 @@ public final class DashboardHandler {
         return findSessionId(exchange)
                 .flatMap(sessions::findLogin)
                 .filter(this::hasAccess)
-                .map(login -> new DashboardUser(login.user(), () -> users.requireRole(login), origin(exchange)));
+                .map(login -> new DashboardUser(
+                        login.user(), () -> users.requireRole(login), origin(exchange), login.swarmKeyIds()));
     }
 
     /** Returns the client's address that a proxy confirms, or else the address of the connection. */

@@ -7,7 +7,6 @@ import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.util.Sha256;
 import org.skep.control.Control;
-import org.skep.control.access.Principal;
 import org.skep.http.Exchange;
 import org.skep.protocol.Service;
 import org.skep.rules.CheckedUpdates;
@@ -26,7 +25,7 @@ record StoredVersion(Control control) {
             return "";
         }
         try {
-            String revisions = new Principal(user.name(), user.role())
+            String revisions = user.principal()
                     .get(() -> stack.isEmpty() ? describe(control.services().get(service)) : describeStack(stack));
             return HexFormat.of().formatHex(Sha256.of(revisions.getBytes(StandardCharsets.UTF_8)));
         } catch (SkepException e) {

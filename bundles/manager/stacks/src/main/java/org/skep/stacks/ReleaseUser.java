@@ -2,6 +2,7 @@ package org.skep.stacks;
 
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.command.Role;
 import org.skep.control.access.UserRules;
 import org.skep.control.server.authz.CallAuthorization;
 import org.skep.protocol.access.CallerIdentity;
@@ -21,7 +22,8 @@ final class ReleaseUser {
     static void store(ReleaseRecord.Builder record, View view) {
         CallAuthorization.current()
                 .map(CallAuthorization::caller)
-                .ifPresent(caller -> record.setCaller(caller).setUserId(userId(view, caller.getUser())));
+                .ifPresent(caller ->
+                        record.setCaller(caller.toBuilder().clearKeyIds()).setUserId(userId(view, caller.getUser())));
     }
 
     /** @throws SkepException if a {@code stack rollback} of the user would fail */
@@ -32,7 +34,7 @@ final class ReleaseUser {
             return;
         }
         CallerIdentity caller = revision.hasRecord()
-                ? record.getCaller()
+                ? withCurrentLocalRole(record.getCaller(), view)
                 : withoutRecord(revision.getBy().getUser(), view);
         if (record.getCaller().getSwarmUser() && !record.getUserId().equals(userId(view, caller.getUser()))) {
             throw SkepException.user(
@@ -42,6 +44,19 @@ final class ReleaseUser {
                 .setStack(Revisions.stackOf(revision))
                 .build();
         new CallAuthorization(caller, ControlGrpc.getRollbackStackMethod(), () -> request).run(rollback);
+    }
+
+    /** The call itself looks up the role of a swarm user. */
+    private static CallerIdentity withCurrentLocalRole(CallerIdentity caller, View view) {
+        if (caller.getSwarmUser()) {
+            return caller;
+        }
+        Role role = UserRules.localRole(view.nodes().all(), caller.getUser(), caller.getLocalUserId())
+                .orElseThrow(() -> SkepException.user(
+                        ErrorCodes.USER_REMOVED, "local user '" + caller.getUser() + "' was removed", ""));
+        return caller.toBuilder()
+                .setRole(UserRules.stored(UserRules.lower(role, UserRules.role(caller.getRole()))))
+                .build();
     }
 
     /** A release that began below feature level 4 has only the name. An unknown user gets the least rights that can deploy. */

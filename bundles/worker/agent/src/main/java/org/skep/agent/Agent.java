@@ -1,5 +1,6 @@
 package org.skep.agent;
 
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -27,12 +28,15 @@ import org.skep.agent.network.NetworkMapCache;
 import org.skep.agent.plugin.NodeResourceCache;
 import org.skep.agent.plugin.PluginReconciler;
 import org.skep.agent.request.NodeRequestProvider;
+import org.skep.agent.secret.SecretsDirectory;
+import org.skep.agent.secret.UnswappedMount;
 import org.skep.agent.session.NodeDescriber;
 import org.skep.agent.session.SessionUpdateForwarder;
 import org.skep.agent.support.DriverRegistry;
 import org.skep.agent.upgrade.VersionReconciler;
 import org.skep.api.SkepException;
 import org.skep.api.file.TmpfsLocations;
+import org.skep.api.mount.SystemMounter;
 import org.skep.api.node.Departure;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.NodeCredentials;
@@ -40,6 +44,7 @@ import org.skep.api.node.SwarmMembership;
 import org.skep.daemon.ApiCertificates;
 import org.skep.daemon.DriverUsageSource;
 import org.skep.daemon.KnownManagers;
+import org.skep.daemon.LocalUserListener;
 import org.skep.daemon.NodeAddresses;
 import org.skep.daemon.NodeFacts;
 import org.skep.daemon.RoleChangeError;
@@ -55,10 +60,10 @@ import org.skep.store.loop.ThreadLoops;
  * the tasks.
  */
 @Component(
-        service = {Departure.class, DriverUsageSource.class},
+        service = {Departure.class, DriverUsageSource.class, LocalUserListener.class},
         immediate = true)
 @SatisfyingConditionTarget("(osgi.condition.id=skep.worker)")
-public final class Agent implements Departure, DriverUsageSource {
+public final class Agent implements Departure, DriverUsageSource, LocalUserListener {
 
     /**
      * The time limit for removing all tasks when the node leaves its swarm. The limit exceeds any reasonable stop grace
@@ -103,7 +108,10 @@ public final class Agent implements Departure, DriverUsageSource {
                 config, drivers, networks::containers, TmpfsLocations::isAvailable, plugins::state, upgrades::state);
         worker = new Worker(
                 config.stateDir(),
-                TmpfsLocations::find,
+                new SecretsDirectory(
+                        TmpfsLocations::find,
+                        membership.nodeId(),
+                        Optional.of(new UnswappedMount(new SystemMounter(), Path.of("/proc/self/mountinfo")))),
                 membership,
                 drivers,
                 networks,
@@ -308,5 +316,10 @@ public final class Agent implements Departure, DriverUsageSource {
             thread.setDaemon(true);
             return thread;
         });
+    }
+
+    @Override
+    public void localUsersChanged() {
+        deferredLoop.execute(worker::updateDescription);
     }
 }

@@ -11,7 +11,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BiConsumer;
 import java.util.function.DoubleSupplier;
-import java.util.function.Supplier;
 import org.skep.agent.log.LogArchive;
 import org.skep.agent.log.LogArchiver;
 import org.skep.agent.network.NetworkMapCache;
@@ -118,7 +117,7 @@ final class Worker implements ManagerSession.Events {
     /** @param tmpfs supplies a memory-backed directory */
     Worker(
             Path stateDir,
-            Supplier<Path> tmpfs,
+            SecretsDirectory secretsDirectory,
             SwarmMembership membership,
             DriverRegistry drivers,
             NetworkMapCache networks,
@@ -144,7 +143,7 @@ final class Worker implements ManagerSession.Events {
         this.upgrades = upgrades;
         this.userAccessCopy = new SwarmAccessCopy(stateDir);
 
-        this.secretsDirectory = new SecretsDirectory(tmpfs, membership.nodeId());
+        this.secretsDirectory = secretsDirectory;
         TaskSecretFiles files =
                 new TaskSecretFiles(secretsDirectory, drivers, new SecretRenderer(secrets, describer::templateValues));
         this.logArchive = new LogArchive(stateDir, membership.nodeId(), clock);

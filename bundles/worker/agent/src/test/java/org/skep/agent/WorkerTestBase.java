@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.skep.agent.network.NetworkMapCache;
 import org.skep.agent.plugin.NodeResourceCache;
 import org.skep.agent.plugin.PluginReconciler;
+import org.skep.agent.secret.SecretsDirectory;
 import org.skep.agent.session.NodeDescriber;
 import org.skep.agent.support.DriverRegistry;
 import org.skep.agent.upgrade.VersionReconciler;
@@ -112,7 +113,7 @@ public abstract class WorkerTestBase {
         version = new VersionReconciler(config().version(), loop, workers);
         worker = new Worker(
                 stateDir,
-                () -> memory,
+                new SecretsDirectory(() -> memory, MEMBERSHIP.nodeId()),
                 MEMBERSHIP,
                 drivers,
                 networks,

@@ -3,9 +3,11 @@ package org.skep.shell.commands.user;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.access.users.NodeUsers;
 import org.skep.access.users.User;
 import org.skep.access.users.UserKey;
@@ -18,6 +20,7 @@ import org.skep.control.Control;
 import org.skep.control.SwarmLifecycle;
 import org.skep.control.access.UserRules;
 import org.skep.daemon.ApiCertificates;
+import org.skep.daemon.LocalUserListener;
 import org.skep.protocol.access.SwarmUser;
 import org.skep.protocol.access.UserChange;
 import org.skep.protocol.access.UserChangeResult;
@@ -29,6 +32,9 @@ import org.skep.protocol.access.UserLimits;
  */
 @Component(service = UserManagement.class)
 public final class UserManagement {
+
+    @Reference(policy = ReferencePolicy.DYNAMIC)
+    private final List<LocalUserListener> listeners = new CopyOnWriteArrayList<>();
 
     private final Users localUsers;
     private final NodeUsers allUsers;
@@ -98,12 +104,19 @@ public final class UserManagement {
             localUsers.remove(name);
             throw e;
         }
+        reportLocalUsers();
+    }
+
+    /** The leader checks stored work against the local users that the nodes report. */
+    private void reportLocalUsers() {
+        listeners.forEach(LocalUserListener::localUsersChanged);
     }
 
     void setRole(String name, Role role, Session session) {
         for (User user : findByName(name)) {
             if (user.local()) {
                 localUsers.setRole(name, role);
+                reportLocalUsers();
             } else {
                 change(name, UserChange.newBuilder().setSetRole(UserRules.stored(role)), session);
             }
@@ -121,6 +134,7 @@ public final class UserManagement {
         change(name, UserChange.newBuilder().setSetLimits(limits), session);
         if (users.get(0).local()) {
             role.ifPresent(changed -> localUsers.setRole(name, changed));
+            reportLocalUsers();
         }
     }
 
@@ -135,6 +149,7 @@ public final class UserManagement {
         List<User> users = findByName(name);
         if (users.get(0).local()) {
             localUsers.remove(name);
+            reportLocalUsers();
         } else if (localOnly) {
             throw SkepException.user(
                     "USER_UNKNOWN", "'" + name + "' is a user of the swarm, not a local user", "omit --local");
@@ -179,6 +194,11 @@ public final class UserManagement {
                         session);
             }
         }
+    }
+
+    void setRevoked(String keyId, boolean revoked, Session session) {
+        UserChange.Builder change = UserChange.newBuilder();
+        change("", revoked ? change.setRevokeKey(keyId) : change.setUnrevokeKey(keyId), session);
     }
 
     /** @return the files for {@code DOCKER_CERT_PATH}, by name */

@@ -277,4 +277,19 @@ class UserCommandsTest {
                         UserChange.newBuilder().setName("anna").setRemove(true).build());
         assertThat(run(new UserRm(management(null)), "--local", "anna")).contains("is a user of the swarm");
     }
+
+    @Test
+    void revokesASerialNumberOfTheOnlyAuthority() {
+        swarm = new FakeSwarm();
+        assertThatThrownBy(() -> run(new UserRevoke(management(null), new NodeUsers(users)), "--serial", "7"))
+                .hasMessageContaining("0 authorities");
+        users.add("anna", Role.VIEWER);
+        String authority = users.addKey("anna", "cert-authority " + key).fingerprint();
+        assertThatThrownBy(() -> run(new UserRevoke(management(null), new NodeUsers(users)), "--serial", "0"))
+                .hasMessageContaining("serial number '0'");
+
+        run(new UserRevoke(management(null), new NodeUsers(users)), "--serial", "7");
+
+        assertThat(control.userChanges).extracting(UserChange::getRevokeKey).containsExactly(authority + " serial 7");
+    }
 }

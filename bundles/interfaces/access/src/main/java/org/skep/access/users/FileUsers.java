@@ -1,5 +1,9 @@
 package org.skep.access.users;
 
+import static org.skep.protocol.AccessFiles.IDS_FILE;
+import static org.skep.protocol.AccessFiles.ROLE_FILE;
+import static org.skep.protocol.AccessFiles.USER_ID_PREFIX;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -48,11 +52,8 @@ public final class FileUsers implements Users {
 
     private static final Logger LOG = LoggerFactory.getLogger(FileUsers.class);
 
-    private static final String ROLE_FILE = "role";
     private static final String KEYS_FILE = "authorized_keys";
     private static final String CERTIFICATES_FILE = "certificates";
-    private static final String IDS_FILE = "ids";
-    private static final String USER_ID_PREFIX = "user ";
     private static final String CERTIFICATE_TYPE = UserRules.CERTIFICATE;
 
     private final Path directory;

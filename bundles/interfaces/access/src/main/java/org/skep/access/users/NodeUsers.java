@@ -2,6 +2,7 @@ package org.skep.access.users;
 
 import java.io.IOException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,11 +66,23 @@ public final class NodeUsers implements UserScopes {
         return List.copyOf(roles(name, fingerprint).keySet());
     }
 
-    /** Returns the user's current role, or empty if the user record or the key of the login has been removed. */
+    /** Returns the user's current role; empty if the user or the key was removed, or the key is no longer valid. */
     public Optional<Role> role(Login login) {
-        return login.user().equals(FileUsers.LOCAL)
-                ? Optional.of(Role.ADMIN)
-                : Optional.ofNullable(roles(login.user(), login.fingerprint()).get(login));
+        if (login.user().equals(FileUsers.LOCAL)) {
+            return Optional.of(Role.ADMIN);
+        }
+        return Optional.ofNullable(roles(login.user(), login.fingerprint())
+                        .get(login.withCertificate(List.of(), Optional.empty())))
+                .filter(role -> !isRevoked(login)
+                        && login.expiresAt().map(Instant.now()::isBefore).orElse(true));
+    }
+
+    public List<String> revokedKeys() {
+        return swarm().getRevokedKeysList();
+    }
+
+    public boolean isRevoked(Login login) {
+        return UserRules.isRevoked(swarm(), login.keyIds());
     }
 
     /** @throws SkepException {@code USER_REMOVED} if {@link #role(Login)} is empty */
@@ -78,7 +91,7 @@ public final class NodeUsers implements UserScopes {
                 .orElseThrow(() -> SkepException.user(
                         ErrorCodes.USER_REMOVED,
                         "user '" + login.user() + "' may not use this node with this key",
-                        "the user or the key was removed after the login; log in again"));
+                        "the user or the key was removed or revoked, or the certificate has expired; log in again"));
     }
 
     private Map<Login, Role> roles(String name, String fingerprint) {
@@ -99,11 +112,21 @@ public final class NodeUsers implements UserScopes {
         return roles;
     }
 
-    /** @return the user's role, or empty if the certificate does not belong to the user */
+    /** @return the user's role, or empty if the certificate has expired, or does not belong to the user */
     public Optional<Role> role(String name, X509Certificate certificate) {
+        if (certificate.getNotAfter().toInstant().isBefore(Instant.now())) {
+            return Optional.empty();
+        }
         return local.accepts(name, certificate)
                 ? local.role(name)
                 : swarmRole(name, UserRules.credential(certificate).getFingerprint());
+    }
+
+    /** Like {@link Login#swarmKeyIds}, for a client certificate. */
+    public List<String> swarmKeyIds(String name, X509Certificate certificate) {
+        return local.accepts(name, certificate)
+                ? List.of()
+                : List.of(UserRules.credential(certificate).getFingerprint());
     }
 
     /**

@@ -36,7 +36,7 @@ public final class ShellExecutor implements Lines {
     @Override
     public int run(List<String> words, Visitor caller) throws InterruptedException {
         ShellSession session = new ShellSession(
-                new SessionIdentity(caller.user(), caller.role(), caller.origin(), Optional.empty()),
+                new SessionIdentity(caller.user(), caller.role(), caller.origin(), Optional.empty(), caller.keyIds()),
                 audit,
                 Map.of(),
                 caller.in(),

@@ -137,7 +137,7 @@ public final class ShellSession implements LoginSession, RemoteSession {
     }
 
     public Principal principal() {
-        return new Principal(identity.user(), identity.role());
+        return new Principal(identity.user(), identity.role(), identity.keyIds());
     }
 
     /** Fingerprint of the key that opened the session. */

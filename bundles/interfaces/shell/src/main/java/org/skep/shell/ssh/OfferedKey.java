@@ -2,13 +2,17 @@ package org.skep.shell.ssh;
 
 import java.net.InetAddress;
 import java.security.PublicKey;
+import java.time.Instant;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.sshd.common.config.keys.KeyUtils;
 import org.apache.sshd.common.config.keys.OpenSshCertificate;
 import org.skep.access.users.KeyOptions;
+import org.skep.access.users.Login;
 import org.skep.api.SkepException;
+import org.skep.control.access.UserRules;
 
 /** The key or certificate of a login. MINA checks a certificate's signature. */
 record OfferedKey(String user, PublicKey key, InetAddress client) {
@@ -18,6 +22,28 @@ record OfferedKey(String user, PublicKey key, InetAddress client) {
     /** For a certificate, returns the fingerprint of the authority. */
     String fingerprint() {
         return KeyUtils.getFingerPrint(key instanceof OpenSshCertificate certificate ? certificate.getCaPubKey() : key);
+    }
+
+    /** Adds the identity and the validity of a certificate to a login of its authority. */
+    Login complete(Login login) {
+        if (!(key instanceof OpenSshCertificate certificate)) {
+            return login;
+        }
+        // The end is an unsigned number, whose largest value means "forever".
+        long end = certificate.getValidBefore();
+        return login.withCertificate(
+                List.of(
+                        KeyUtils.getFingerPrint(certificate.getCertPubKey()),
+                        UserRules.serialId(fingerprint(), certificate.getSerial())),
+                end < 0 || end > Instant.MAX.getEpochSecond()
+                        ? Optional.empty()
+                        : Optional.of(Instant.ofEpochSecond(end)));
+    }
+
+    Optional<String> serial() {
+        return key instanceof OpenSshCertificate certificate
+                ? Optional.of(Long.toUnsignedString(certificate.getSerial()))
+                : Optional.empty();
     }
 
     Optional<String> certificateId() {

@@ -48,9 +48,11 @@ final class SshAuthenticator implements PublickeyAuthenticator, SessionListener 
     @Override
     public boolean authenticate(String user, PublicKey key, ServerSession session) {
         OfferedKey offered = new OfferedKey(user, key, ((InetSocketAddress) session.getRemoteAddress()).getAddress());
-        List<Login> registered = logins(user, offered.fingerprint());
+        List<Login> registered = logins(user, offered.fingerprint()).stream()
+                .map(offered::complete)
+                .toList();
         Optional<Login> accepted = registered.stream()
-                .filter(each -> offered.findObjection(each.options()).isEmpty())
+                .filter(each -> findObjection(offered, each).isEmpty())
                 .findFirst();
         // A client offers all its keys, and the attempt with a registered key explains a failure best.
         if (!registered.isEmpty() || session.getAttribute(ATTEMPT) == null) {
@@ -60,7 +62,7 @@ final class SshAuthenticator implements PublickeyAuthenticator, SessionListener 
                             offered,
                             accepted,
                             registered.stream()
-                                    .flatMap(each -> offered.findObjection(each.options()).stream())
+                                    .flatMap(each -> findObjection(offered, each).stream())
                                     .toList()));
         }
         session.removeAttribute(AuthorizedKeyEntriesPublickeyAuthenticator.AUTHORIZED_KEY);
@@ -71,6 +73,11 @@ final class SshAuthenticator implements PublickeyAuthenticator, SessionListener 
             session.setAttribute(AuthorizedKeyEntriesPublickeyAuthenticator.AUTHORIZED_KEY, entry);
         }
         return accepted.isPresent();
+    }
+
+    private Optional<String> findObjection(OfferedKey offered, Login login) {
+        boolean revoked = !login.user().equals(FileUsers.LOCAL) && users.isRevoked(login);
+        return revoked ? Optional.of("the key or the certificate is revoked") : offered.findObjection(login.options());
     }
 
     private List<Login> logins(String user, String fingerprint) {
@@ -116,6 +123,7 @@ final class SshAuthenticator implements PublickeyAuthenticator, SessionListener 
         Optional<OfferedKey> offered = attempt.map(Attempt::offered);
         Map<String, Object> details = new LinkedHashMap<>(Map.of("result", result));
         offered.flatMap(OfferedKey::certificateId).ifPresent(id -> details.put("certificate", printable(id)));
+        offered.flatMap(OfferedKey::serial).ifPresent(serial -> details.put("serial", serial));
         attempt.filter(failed ->
                         failed.accepted().isEmpty() && !failed.objections().isEmpty())
                 .ifPresent(failed -> details.put("reason", failed.objections().get(0)));

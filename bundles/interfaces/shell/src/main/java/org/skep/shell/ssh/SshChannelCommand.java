@@ -255,7 +255,7 @@ final class SshChannelCommand implements Command {
         try {
             Optional<HttpServer> server = http.get();
             if (server.isPresent()) {
-                Caller caller = new Caller(identity.user(), identity.role(), identity.origin());
+                Caller caller = new Caller(identity.user(), identity.role(), identity.origin(), identity.keyIds());
                 server.get().serve(new DialStdio(in, out, channel, exit), caller);
             } else {
                 toPrintStream(err)

@@ -384,4 +384,11 @@ class BatchTest {
                         "Error: line 9: " + included + ", line 2: unknown command: node lss");
         assertThat(batch("--check", "node promote alpha\n")).isEqualTo(new Result(0, "", ""));
     }
+
+    @Test
+    void echoPrintsTheNameOfAVariable() throws InterruptedException {
+        Result result = batch("--echo --var V=hunter2", "node promote ${V}");
+
+        assertThat(result.out() + result.err()).contains("node promote ${V}").doesNotContain("promote hunter2");
+    }
 }

@@ -2,13 +2,16 @@ package org.skep.shell.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.sshd.certificate.OpenSshCertificateBuilder;
@@ -17,6 +20,7 @@ import org.apache.sshd.client.auth.pubkey.UserAuthPublicKeyFactory;
 import org.apache.sshd.client.session.ClientSession;
 import org.apache.sshd.common.SshConstants;
 import org.apache.sshd.common.SshException;
+import org.apache.sshd.common.config.keys.KeyUtils;
 import org.apache.sshd.common.config.keys.OpenSshCertificate;
 import org.apache.sshd.common.config.keys.OpenSshCertificateImpl;
 import org.apache.sshd.common.config.keys.PublicKeyEntry;
@@ -27,8 +31,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.access.users.Login;
+import org.skep.access.users.NodeUsers;
 import org.skep.access.users.UserKey;
 import org.skep.api.command.Role;
+import org.skep.protocol.AccessFiles;
+import org.skep.protocol.access.NodeAccess;
 
 class SshKeyTypesTest extends SshServerSetup {
 
@@ -129,6 +138,39 @@ class SshKeyTypesTest extends SshServerSetup {
         }));
 
         assertThat(logsIn(fido)).isEqualTo(accepted);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void revocationEndsTheSessionAndRefusesLogins(boolean bySerial) throws Exception {
+        String fingerprint = register("cert-authority", authority.getPublic()).fingerprint();
+        OpenSshCertificate revoked = certificate().serial(7).sign(authority);
+        try (ClientSession session = login("anna", new KeyPair(revoked, key.getPrivate()))) {
+            assertThat(exec(session, "whoami").status()).isZero();
+            NodeAccess.Builder access = NodeAccess.newBuilder();
+            access.getAccessBuilder()
+                    .addRevokedKeys(bySerial ? fingerprint + " serial 7" : KeyUtils.getFingerPrint(key.getPublic()));
+            Files.write(new AccessFiles(state).swarmFile(), access.build().toByteArray());
+
+            assertThat(exec(session, "whoami").err()).contains("revoked");
+        }
+        assertThat(logsIn(revoked)).isFalse();
+        assertThat(logsIn(certificate().serial(8).sign(authority))).isEqualTo(bySerial);
+    }
+
+    @Test
+    void loginEndsWithItsCertificate() throws Exception {
+        String fingerprint = register("cert-authority", authority.getPublic()).fingerprint();
+        NodeUsers nodeUsers = new NodeUsers(users);
+        Login login = nodeUsers.logins("anna", fingerprint).getFirst();
+
+        for (long seconds : List.of(3600L, -1L)) {
+            OpenSshCertificate offered = certificate()
+                    .validBefore(Instant.now().plusSeconds(seconds))
+                    .sign(authority);
+            Login completed = new OfferedKey("anna", offered, InetAddress.getLoopbackAddress()).complete(login);
+            assertThat(nodeUsers.role(completed).isPresent()).isEqualTo(seconds > 0);
+        }
     }
 
     private OpenSshCertificateBuilder certificate() {

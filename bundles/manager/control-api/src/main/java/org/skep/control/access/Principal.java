@@ -1,5 +1,6 @@
 package org.skep.control.access;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -13,8 +14,9 @@ import org.skep.api.command.Role;
  * the client was obtained. Without a principal, no client can be obtained.
  *
  * @param role evaluated for each check, because an admin may change the role during a session
+ * @param keyIds the key of a swarm user's login, which the leader checks again; otherwise empty
  */
-public record Principal(String user, Supplier<Role> role) {
+public record Principal(String user, Supplier<Role> role, List<String> keyIds) {
 
     /** The daemon itself, for work that no user has caused. The name is not a valid user name. */
     public static final Principal DAEMON = new Principal("(daemon)", () -> Role.ADMIN);
@@ -22,6 +24,10 @@ public record Principal(String user, Supplier<Role> role) {
     // Child threads must not inherit the principal, because thread pools and loops that a command starts outlive the
     // command.
     private static final ThreadLocal<Principal> CURRENT = new ThreadLocal<>();
+
+    public Principal(String user, Supplier<Role> role) {
+        this(user, role, List.of());
+    }
 
     /** Work on behalf of a principal. */
     @FunctionalInterface

@@ -5,6 +5,7 @@ import java.security.cert.X509Certificate;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -13,6 +14,8 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.api.command.StackScope;
 import org.skep.api.util.Sha256;
+import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.Node;
 import org.skep.protocol.access.SwarmAccess;
 import org.skep.protocol.access.SwarmUser;
 import org.skep.protocol.access.UserCredential;
@@ -110,6 +113,37 @@ public final class UserRules {
         return find(access, name)
                 .map(user -> new StackScope(user.getStacksList()))
                 .orElse(StackScope.ALL);
+    }
+
+    /** Returns the entry that revokes the SSH certificate with this serial number. */
+    public static String serialId(String authorityFingerprint, long serial) {
+        return authorityFingerprint + " serial " + Long.toUnsignedString(serial);
+    }
+
+    public static boolean isRevoked(SwarmAccess access, List<String> keyIds) {
+        return keyIds.stream().anyMatch(access.getRevokedKeysList()::contains);
+    }
+
+    /** Returns the fingerprint without the key's options. */
+    public static String fingerprint(String stored) {
+        return stored.split(" ", 2)[0];
+    }
+
+    /**
+     * Returns the role that a local user has now, as the nodes report it; empty if the user was removed.
+     *
+     * @param id empty for work that was stored without an ID
+     */
+    public static Optional<Role> localRole(Collection<Node> nodes, String name, String id) {
+        if (name.equals(LOCAL) || FeatureLevel.common(nodes) < FeatureLevel.RECORDED_FACTS) {
+            return Optional.of(Role.ADMIN);
+        }
+        return nodes.stream()
+                .flatMap(node -> node.getDescription().getLocalUsersList().stream())
+                .filter(user -> user.getName().equals(name)
+                        && (id.isEmpty() || user.getId().equals(id)))
+                .map(user -> role(user.getRole()))
+                .reduce(UserRules::lower);
     }
 
     public static Stream<SwarmUser> all(SwarmAccess access) {

@@ -17,11 +17,14 @@ record CallerInterceptor(Principal caller, boolean limited, LocalNodeInfo node) 
 
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+        boolean swarmUser = limited || !caller.keyIds().isEmpty() || !node.hasLocalUser(caller.user());
         CallerIdentity identity = CallerIdentity.newBuilder()
                 .setUser(caller.user())
                 .setRole(UserRules.stored(caller.role().get()))
-                .setSwarmUser(limited || !node.hasLocalUser(caller.user()))
+                .setSwarmUser(swarmUser)
                 .setLimited(limited)
+                .addAllKeyIds(caller.keyIds())
+                .setLocalUserId(swarmUser ? "" : node.localUserId(caller.user()))
                 .build();
         return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
             @Override

@@ -19,6 +19,7 @@ import org.skep.control.support.DynamicReference;
 import org.skep.daemon.ManagerStart;
 import org.skep.protocol.AccessFiles;
 import org.skep.protocol.access.NodeAccess;
+import org.skep.protocol.access.SwarmUser;
 
 /** Provides this node's ID, role and local users to the Control API client. Only an unlocked manager forwards calls. */
 @Component(service = LocalNodeInfo.class)
@@ -76,6 +77,14 @@ public final class LocalNodeInfo {
     boolean hasLocalUser(String name) {
         return name.equals(UserRules.LOCAL)
                 || accessFiles.filter(present -> present.hasLocalUser(name)).isPresent();
+    }
+
+    String localUserId(String name) {
+        return accessFiles
+                .filter(any -> !name.equals(UserRules.LOCAL))
+                .flatMap(files -> files.readLocalUser(name))
+                .map(SwarmUser::getId)
+                .orElse("");
     }
 
     /** Whether the swarm restricts operators, according to this node's copy of the access data. */

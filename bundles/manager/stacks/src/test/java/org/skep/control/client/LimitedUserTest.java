@@ -11,6 +11,7 @@ import org.skep.api.command.Role;
 import org.skep.control.Stacks;
 import org.skep.control.access.Principal;
 import org.skep.protocol.Annotations;
+import org.skep.protocol.ImageOwner;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.SecretSpec;
@@ -20,6 +21,9 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.access.UserChange;
 import org.skep.protocol.access.UserLimits;
+import org.skep.protocol.extension.PluginResource;
+import org.skep.protocol.extension.PluginResources;
+import org.skep.protocol.extension.PluginValues;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.rules.Revisions;
@@ -181,6 +185,17 @@ class LimitedUserTest extends AuthorizationTestBase {
 
         assertThat(deploy(image("skep.internal/shop-x-db:1"))).isEqualTo(NOT_FOUND);
         assertThat(deploy(image("skep.internal/shop-web:1"))).isEmpty();
+    }
+
+    @Test
+    void builtImageBelongsToItsStackAfterTheRemovalOfTheStack() throws InterruptedException {
+        managers.store()
+                .write(tx -> tx.create(PluginResource.newBuilder()
+                        .setId(PluginResources.id(ImageOwner.BUNDLE, ImageOwner.TYPE.kind(), "shop-x-db"))
+                        .setValue(PluginValues.encode(new ImageOwner("shop-x")))
+                        .build()));
+
+        assertThat(deploy(image("skep.internal/shop-x-db:1"))).isEqualTo(NOT_FOUND);
     }
 
     @Test

@@ -97,7 +97,10 @@ public final class SwarmAccessCopy {
     private void write(NodeAccess copy) throws IOException {
         Path file = files.swarmFile();
         byte[] content = copy.toByteArray();
-        if (copy.getAccess().getUsersCount() + copy.getAccess().getLimitedUsersCount() == 0
+        if (copy.getAccess().getUsersCount()
+                                + copy.getAccess().getLimitedUsersCount()
+                                + copy.getAccess().getRevokedKeysCount()
+                        == 0
                 && !copy.getRestrictOperators()) {
             if (Files.exists(file)) {
                 DurableFile.delete(file);

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.skep.api.SkepException;
@@ -21,9 +22,15 @@ public final class SecretsDirectory {
 
     private final Supplier<Path> tmpfs;
     private final String directoryName;
+    private final Optional<UnswappedMount> mount;
 
     /** @param tmpfs supplies a memory-backed directory, which other daemons may share */
     public SecretsDirectory(Supplier<Path> tmpfs, String nodeId) {
+        this(tmpfs, nodeId, Optional.empty());
+    }
+
+    public SecretsDirectory(Supplier<Path> tmpfs, String nodeId, Optional<UnswappedMount> mount) {
+        this.mount = mount;
         this.tmpfs = tmpfs;
         this.directoryName = "skep-" + nodeId;
     }
@@ -33,8 +40,10 @@ public final class SecretsDirectory {
      *
      * @throws SkepException if there is no tmpfs, or another user created the directory first in a shared location
      */
-    Path open() throws IOException {
+    synchronized Path open() throws IOException, InterruptedException {
         Path root = tmpfs.get().resolve(directoryName);
+        // A mount would hide the files of running tasks.
+        boolean isNew = Files.notExists(root, LinkOption.NOFOLLOW_LINKS);
         Files.createDirectories(
                 root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         Object daemonUid = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
@@ -42,13 +51,16 @@ public final class SecretsDirectory {
                 || !daemonUid.equals(Files.getAttribute(root, "unix:uid", LinkOption.NOFOLLOW_LINKS))) {
             throw SkepException.resource("DIRECTORY_TAKEN", root + " is owned by another user", "remove it", null);
         }
+        if (isNew && mount.isPresent()) {
+            mount.get().mount(root);
+        }
         // Other users may traverse the directory to reach their own files, but cannot list the directory.
         Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx--x--x"));
         return root;
     }
 
     /** Deletes the files of all tasks except the given ones. */
-    public void retain(Set<String> taskIds) {
+    public synchronized void retain(Set<String> taskIds) {
         try {
             Path root = tmpfs.get().resolve(directoryName);
             if (!Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
@@ -62,10 +74,15 @@ public final class SecretsDirectory {
                 }
             }
             if (taskIds.isEmpty()) {
+                if (mount.isPresent()) {
+                    mount.get().unmount(root);
+                }
                 Files.delete(root);
             }
         } catch (IOException e) {
             LOG.warn("secrets and configs of old tasks may be left in memory: {}", IoReasons.of(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         } catch (SkepException e) {
             LOG.debug("no tmpfs is available, so there are no files to delete", e);
         }

@@ -71,7 +71,7 @@ public final class TaskSecretFiles {
      * @throws DependencyUnavailableException if no runtime is available, or no manager has sent the content yet
      * @throws SkepException if a file cannot be created
      */
-    public boolean provide(TaskRecord record) {
+    public boolean provide(TaskRecord record) throws InterruptedException {
         List<SecretOrConfigReference> references =
                 SecretOrConfigReference.of(record.task().getSpec().getContainer());
         if (references.isEmpty()

@@ -27,6 +27,7 @@ import org.skep.api.runtime.RuntimeInfo;
 import org.skep.api.runtime.RuntimeVolumes;
 import org.skep.daemon.NodeAddresses;
 import org.skep.daemon.RoleChangeError;
+import org.skep.protocol.AccessFiles;
 import org.skep.protocol.EngineDescription;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.GenericResource;
@@ -34,6 +35,7 @@ import org.skep.protocol.NodeDescription;
 import org.skep.protocol.Platform;
 import org.skep.protocol.PluginDescription;
 import org.skep.protocol.Resources;
+import org.skep.protocol.access.SwarmUser;
 import org.skep.protocol.plugin.HostPlugin;
 import org.skep.protocol.upgrade.HostVersion;
 import org.skep.template.task.TaskTemplates;
@@ -191,6 +193,7 @@ public final class NodeDescriber {
                 .addAllLocalDataDrivers(drivers.localDataDriverNames())
                 .addAllTemporaryDataDrivers(drivers.temporaryDataDriverNames())
                 .addAllLocalImages(localImages)
+                .addAllLocalUsers(localUsers())
                 .setHeapBytes(Runtime.getRuntime().maxMemory())
                 .build();
     }
@@ -199,6 +202,18 @@ public final class NodeDescriber {
     public TaskTemplates.NodeFields templateValues() {
         RuntimeInfo info = lastKnown();
         return new TaskTemplates.NodeFields(config.hostname(), info.os(), info.architecture());
+    }
+
+    private List<SwarmUser> localUsers() {
+        AccessFiles files = new AccessFiles(config.stateDir());
+        try {
+            return files.localUsers().stream()
+                    .flatMap(name -> files.readLocalUser(name).stream())
+                    .toList();
+        } catch (IOException e) {
+            LOG.debug("cannot list the local users", e);
+            return List.of();
+        }
     }
 
     private List<Path> dataDirectories() {

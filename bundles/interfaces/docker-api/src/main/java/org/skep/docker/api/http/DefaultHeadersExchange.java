@@ -31,7 +31,7 @@ public final class DefaultHeadersExchange implements Exchange {
     }
 
     public Principal principal() {
-        return new Principal(caller().user(), caller().role());
+        return new Principal(caller().user(), caller().role(), caller().keyIds());
     }
 
     /** Returns the stacks to which the caller is limited. */

@@ -84,7 +84,8 @@ final class TlsListener implements AutoCloseable {
         X509Certificate certificate = (X509Certificate) socket.getSession().getPeerCertificates()[0];
         String user = certificate.getSubjectX500Principal().getName().replaceFirst("^CN=", "");
         String remoteAddress = tcpSocket.getInetAddress().getHostAddress() + ":" + tcpSocket.getPort();
-        Caller caller = new Caller(user, () -> role(user, certificate), remoteAddress);
+        Caller caller =
+                new Caller(user, () -> role(user, certificate), remoteAddress, users.swarmKeyIds(user, certificate));
         Future<?> watcher = RoleWatcher.start(caller.role(), timer, () -> closeQuietly(channel));
         try {
             http.serve(new TlsConnection(socket, channel), caller);

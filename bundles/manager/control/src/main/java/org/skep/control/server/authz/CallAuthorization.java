@@ -23,7 +23,10 @@ import org.skep.api.command.StackScope;
 import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
 import org.skep.control.access.UserRules;
+import org.skep.protocol.Cluster;
 import org.skep.protocol.access.CallerIdentity;
+import org.skep.protocol.access.SwarmAccess;
+import org.skep.protocol.access.SwarmUser;
 import org.skep.protocol.control.RollbackStackRequest;
 import org.skep.rpc.RemoteErrors;
 import org.skep.store.View;
@@ -60,6 +63,13 @@ public record CallAuthorization(CallerIdentity caller, MethodDescriptor<?, ?> me
     public static boolean hasHostAccess(View view) {
         return current()
                 .map(call -> call.check(view).has(Permission.HOST_ACCESS))
+                .orElse(true);
+    }
+
+    /** Whether the current call comes from the daemon or from an admin. */
+    public static boolean isAdmin(View view) {
+        return current()
+                .map(call -> call.check(view).has(Permission.MANAGE_SWARM))
                 .orElse(true);
     }
 
@@ -109,11 +119,22 @@ public record CallAuthorization(CallerIdentity caller, MethodDescriptor<?, ?> me
     }
 
     private Role storedRole(View view) {
-        return view.cluster()
-                .flatMap(cluster -> UserRules.find(cluster.getAccess(), caller.getUser()))
-                .map(user -> UserRules.role(user.getRole()))
+        SwarmAccess access = view.cluster().orElse(Cluster.getDefaultInstance()).getAccess();
+        SwarmUser user = UserRules.find(access, caller.getUser())
                 .orElseThrow(() -> SkepException.user(
                         ErrorCodes.USER_REMOVED, "user '" + caller.getUser() + "' was removed from the swarm", ""));
+        // The calling node may have missed the removal of the key.
+        if (caller.getKeyIdsCount() > 0
+                && (UserRules.isRevoked(access, caller.getKeyIdsList())
+                        || user.getCredentialsList().stream()
+                                .noneMatch(key -> UserRules.fingerprint(key.getFingerprint())
+                                        .equals(caller.getKeyIds(0))))) {
+            throw SkepException.user(
+                    ErrorCodes.USER_REMOVED,
+                    "the key " + caller.getKeyIds(0) + " of user '" + caller.getUser() + "' was removed or revoked",
+                    "log in with another key");
+        }
+        return UserRules.role(user.getRole());
     }
 
     /**

@@ -7,6 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
@@ -69,7 +71,9 @@ public record UserOperations(ManagerStore store, Clock clock) implements Control
         UserChangeResult.Builder result = store.update(tx -> {
             Cluster cluster = ClusterOperations.cluster(tx);
             UserChangeResult.Builder response = UserChangeResult.newBuilder();
-            SwarmAccess access = apply(change, cluster.getAccess(), response);
+            SwarmAccess access = change.hasRevokeKey() || change.hasUnrevokeKey()
+                    ? withRevocation(change, cluster.getAccess())
+                    : apply(change, cluster.getAccess(), response);
             if (access.getSerializedSize() > MAX_BYTES) {
                 throw SkepException.user(
                         "TOO_LARGE",
@@ -99,6 +103,19 @@ public record UserOperations(ManagerStore store, Clock clock) implements Control
                 .map(revision -> "the unfinished release of stack " + Revisions.stackOf(revision)
                         + " cannot be rolled back automatically");
         return Stream.concat(backups, releases).sorted().toList();
+    }
+
+    private static SwarmAccess withRevocation(UserChange change, SwarmAccess before) {
+        Set<String> revoked = new TreeSet<>(before.getRevokedKeysList());
+        if (change.hasRevokeKey()) {
+            revoked.add(change.getRevokeKey());
+        } else if (!revoked.remove(change.getUnrevokeKey())) {
+            throw SkepException.user(
+                    "KEY_UNKNOWN",
+                    ErrorValues.sanitize(change.getUnrevokeKey()) + " is not revoked",
+                    "see 'user revocations'");
+        }
+        return before.toBuilder().clearRevokedKeys().addAllRevokedKeys(revoked).build();
     }
 
     private SwarmAccess apply(UserChange change, SwarmAccess before, UserChangeResult.Builder result) {
@@ -137,7 +154,8 @@ public record UserOperations(ManagerStore store, Clock clock) implements Control
                 result.putAllFiles(issued.files());
             }
             case REMOVE -> {}
-            case CHANGE_NOT_SET -> throw ControlErrors.notSupported("this change of a user", "upgrade all managers");
+            case REVOKE_KEY, UNREVOKE_KEY, CHANGE_NOT_SET ->
+                throw ControlErrors.notSupported("this change of a user", "upgrade all managers");
         }
         UserRules.checkStacks(userName, UserRules.role(user.getRole()), user.getStacksList());
         Stream<SwarmUser> others =
@@ -154,7 +172,7 @@ public record UserOperations(ManagerStore store, Clock clock) implements Control
 
     private static void addCredential(SwarmUser.Builder user, UserCredential credential) {
         if (indexOf(user, credential.getFingerprint()) >= 0) {
-            throw UserRules.keyExists(user.getName(), withoutOptions(credential.getFingerprint()));
+            throw UserRules.keyExists(user.getName(), UserRules.fingerprint(credential.getFingerprint()));
         }
         user.addCredentials(credential.toBuilder().setId(Ids.random()));
     }
@@ -172,13 +190,9 @@ public record UserOperations(ManagerStore store, Clock clock) implements Control
 
     private static int indexOf(SwarmUser.Builder user, String fingerprint) {
         return user.getCredentialsList().stream()
-                .map(credential -> withoutOptions(credential.getFingerprint()))
+                .map(credential -> UserRules.fingerprint(credential.getFingerprint()))
                 .toList()
-                .indexOf(withoutOptions(fingerprint));
-    }
-
-    private static String withoutOptions(String fingerprint) {
-        return fingerprint.split(" ", 2)[0];
+                .indexOf(UserRules.fingerprint(fingerprint));
     }
 
     /**

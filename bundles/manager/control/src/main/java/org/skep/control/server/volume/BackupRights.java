@@ -55,13 +55,12 @@ public record BackupRights(View view, Volume volume, List<BackupSettingUser> use
     }
 
     boolean mayChangeVolume(BackupSettingUser user) {
-        Role chosenAs = UserRules.role(user.getRole());
-        Role role = user.getId().isEmpty()
-                ? chosenAs
+        Optional<Role> current = user.getId().isEmpty()
+                ? UserRules.localRole(view.nodes().all(), user.getName(), user.getLocalId())
                 : UserRules.find(access(), user.getName())
                         .filter(found -> found.getId().equals(user.getId()))
-                        .map(found -> UserRules.lower(chosenAs, UserRules.role(found.getRole())))
-                        .orElse(Role.VIEWER);
+                        .map(found -> UserRules.role(found.getRole()));
+        Role role = UserRules.lower(UserRules.role(user.getRole()), current.orElse(Role.VIEWER));
         StackScope scope = UserRules.scope(access(), user.getName());
         return Permission.MANAGE_VOLUMES.isGrantedTo(role)
                 && scope.includes(stack())

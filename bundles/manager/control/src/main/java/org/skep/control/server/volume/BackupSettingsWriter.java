@@ -43,6 +43,7 @@ public final class BackupSettingsWriter {
         this.caller = CallAuthorization.current()
                 .map(call -> BackupSettingUser.newBuilder()
                         .setName(call.caller().getUser())
+                        .setLocalId(call.caller().getLocalUserId())
                         .setId(view.cluster()
                                 .filter(cluster -> call.caller().getSwarmUser())
                                 .flatMap(cluster -> UserRules.find(
