@@ -88,7 +88,8 @@ class StackScopeIT {
         node.shareSshConnections(directory);
         key = node.stateDir().resolve("ssh/client_key");
         // No node has this label, so no proxy starts.
-        node.skep("plugin set ingress node-label=proxy=true; user add ci --role operator --stack 'mine*' --key " + key
+        node.skep("plugin set ingress node-label=proxy=true 'internal-names=*.test';"
+                        + " user add ci --role operator --stack 'mine*' --key " + key
                         + ".pub")
                 .expectSuccess();
         sshAs("local", archive(STACK.replace("{}", "vault")), DEPLOY + "vault -")
@@ -270,6 +271,7 @@ class StackScopeIT {
         assertRefused("volumes: ['/etc:/v']", "", "needs the role admin");
         assertRefused("x-skep: {routes: ['vault.test/below:80']}", "", "vault.test is in use outside your stacks");
         assertRefused("x-skep: {routes: ['www.vault.test:80']}", "", "www.vault.test is in use outside your stacks");
+        assertRefused("x-skep: {routes: ['bank.com:80,tls=internal']}", "", "only an admin can get a certificate");
         assertRefused("x-skep: {routes: ['new.test:80,tls=secret:vault_key']}", "", "no such secret: vault_key");
         assertRefused("x-skep: {routes: ['new.test:80,auth=secret:vault_key']}", "", "no such secret: vault_key");
 

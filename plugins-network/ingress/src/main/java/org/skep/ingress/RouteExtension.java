@@ -26,6 +26,7 @@ import org.skep.api.swarm.ServiceOption;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.ingress.route.IngressSettings;
+import org.skep.ingress.route.InternalNames;
 import org.skep.ingress.route.LimitedRoutes;
 import org.skep.ingress.route.NodeProblem;
 import org.skep.ingress.route.PasswordChange;
@@ -79,6 +80,11 @@ public final class RouteExtension implements ServiceExtension {
     @Override
     public void authorize(LimitedChange change) {
         LimitedRoutes.check(change, swarm.localView());
+    }
+
+    @Override
+    public void authorizeRestricted(ServiceDefinition service) {
+        new InternalNames(swarm.localView()).check(service);
     }
 
     @Override

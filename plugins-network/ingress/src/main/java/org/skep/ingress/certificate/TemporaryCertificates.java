@@ -50,7 +50,8 @@ final class TemporaryCertificates {
             swarm.update(tx -> unused.forEach(host -> tx.delete(HostCertificate.TEMPORARY, host)));
         }
         for (String host : due.subList(0, Math.min(due.size(), limit))) {
-            HostCertificate issued = CertificateController.authority(swarm).issue(host, now);
+            // Any operator can name any host, so no client may trust the certificate.
+            HostCertificate issued = InternalAuthority.create(now).issue(host, now);
             swarm.update(tx -> tx.put(HostCertificate.TEMPORARY, host, issued));
         }
         // The changes cause the next call.

@@ -49,6 +49,11 @@ public final class IngressSettings implements Settings {
     public static final Setting DASHBOARD = new Setting("dashboard", "", "Route of the dashboard", false);
     public static final Setting HTTP_PORT = new Setting("http-port", "80", "Port for HTTP", false);
     public static final Setting HTTPS_PORT = new Setting("https-port", "443", "Port for HTTPS", false);
+    public static final Setting INTERNAL_NAMES = new Setting(
+            "internal-names",
+            "*.localhost",
+            "Host names for which restricted operators can use the internal CA, separated by commas",
+            false);
     public static final Setting NODE_LABEL =
             new Setting("node-label", "", "Serve routes only on nodes with this label, as KEY=VALUE", false);
     public static final Setting TRUSTED_PROXIES =
@@ -101,6 +106,7 @@ public final class IngressSettings implements Settings {
                 DNS_ZONE,
                 HTTP_PORT,
                 HTTPS_PORT,
+                INTERNAL_NAMES,
                 NODE_LABEL,
                 PROXY_PROTOCOL,
                 TRUSTED_PROXIES);
@@ -128,6 +134,12 @@ public final class IngressSettings implements Settings {
             require(value.matches("[^\\s=]+=[^=]*"), setting, value, "KEY=VALUE");
         } else if (setting.equals(TRUSTED_PROXIES) || setting.equals(PROXY_PROTOCOL)) {
             parseSubnets(setting, value);
+        } else if (setting.equals(INTERNAL_NAMES)) {
+            require(
+                    value.matches("[a-z0-9*._,-]+"),
+                    setting,
+                    value,
+                    "host names in lower case, such as *.test,wiki.lan");
         } else if (setting.equals(CLIENT_IP_HEADER)) {
             require(value.matches("[A-Za-z][A-Za-z0-9-]{0,62}"), setting, value, "the name of a header");
         } else if (setting.name().startsWith("dns-")) {

@@ -90,7 +90,7 @@ public final class LimitedRoutes {
         }
     }
 
-    private static Optional<Tls> tls(String host, List<Route> routes) {
+    static Optional<Tls> tls(String host, List<Route> routes) {
         return routes.stream()
                 .filter(route -> route.host().equals(host))
                 .flatMap(route -> route.tls().stream())

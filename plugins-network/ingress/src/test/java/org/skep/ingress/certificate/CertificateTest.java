@@ -2,12 +2,14 @@ package org.skep.ingress.certificate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.math.BigInteger;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.SignatureException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -176,9 +178,10 @@ class CertificateTest {
     void siteHasATemporaryCertificateUntilItsOwnExists(String tls) throws Exception {
         deploy(",tls=" + tls);
         X509Certificate root = Pem.certificates(
-                        InternalAuthority.of(swarm.view()).orElseThrow().certificate())
+                        CertificateController.authority(swarm.swarm()).certificate())
                 .get(0);
-        Pem.certificates(temporary().chain()).get(0).verify(root.getPublicKey());
+        assertThatThrownBy(() -> Pem.certificates(temporary().chain()).get(0).verify(root.getPublicKey()))
+                .isInstanceOf(SignatureException.class);
         assertThat(info().certificate()).isEmpty();
 
         swarm.advance(Duration.ofDays(91));

@@ -1,7 +1,9 @@
 package org.skep.ingress.route;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -70,6 +72,28 @@ class LimitedRoutesTest {
         try (TestSwarm swarm = new TestSwarm()) {
             assertThatThrownBy(() -> LimitedRoutes.check(change, swarm.view()))
                     .hasMessageContaining("cannot change tls");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "bank.example.com:80,tls=internal|false",
+                "vault.internal:80|false",
+                "*.lan:80|false",
+                "vault.internal:80,tls=off|true",
+                "shop.example.com:80|true",
+                "pr-1.shop.test:80|true",
+                "old.lan/new:80|true"
+            })
+    void restrictedOperatorGetsOnlyPermittedNamesFromTheInternalCa(String route, boolean permitted) {
+        try (TestSwarm swarm = new TestSwarm()) {
+            swarm.set(IngressSettings.INTERNAL_NAMES, "wiki.lan,*.shop.test");
+            swarm.deploy(TestService.replicated("web", 1).option(Route.OPTION, "old.lan:80"));
+
+            assertThat(catchThrowable(() -> new InternalNames(swarm.view()).check(service("web", route))) == null)
+                    .isEqualTo(permitted);
         }
     }
 }

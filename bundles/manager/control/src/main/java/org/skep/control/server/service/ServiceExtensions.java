@@ -19,6 +19,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.SkepException;
+import org.skep.api.command.StackScope;
 import org.skep.api.swarm.SecretReferences;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceExtension;
@@ -28,6 +29,7 @@ import org.skep.control.plugin.PluginServices;
 import org.skep.control.plugin.ServiceOptions;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.authz.CallAuthorization;
+import org.skep.control.server.authz.HostAccessPolicy;
 import org.skep.control.support.DynamicReference;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.LabelPorts;
@@ -198,20 +200,28 @@ public final class ServiceExtensions implements ServiceOptions {
 
     /** Lets each extension check the options that a user who is limited to stacks sets. Also applies to rollbacks. */
     private void authorize(ManagerStore store, List<ServiceSpec> specs) {
-        if (CallAuthorization.current().isEmpty()
-                || !ManagerStore.callerScope(store.localView()).isLimited()) {
+        if (CallAuthorization.hasHostAccess(store.localView())) {
             return;
         }
         store.requireLeader();
         View view = store.unfilteredView();
-        LimitedOptions limited = new LimitedOptions(view, ManagerStore.callerScope(view));
+        StackScope scope = ManagerStore.callerScope(view);
+        if (!new HostAccessPolicy(view, scope).restrictsOperators()) {
+            return;
+        }
+        LimitedOptions limited = new LimitedOptions(view, scope);
         for (ServiceSpec spec : specs) {
-            limited.checkDeclared(spec, all());
+            if (scope.isLimited()) {
+                limited.checkDeclared(spec, all());
+            }
             for (PluginService<ServiceExtension> extension : extensions.all()) {
                 if (hasAnyOption(spec, options(extension))) {
                     extension
                             .start(service -> {
-                                service.authorize(limited.change(spec));
+                                if (scope.isLimited()) {
+                                    service.authorize(limited.change(spec));
+                                }
+                                service.authorizeRestricted(new SpecDefinition(spec));
                                 return spec;
                             })
                             .getOrCancel();
