@@ -161,11 +161,12 @@ class AccessIT {
     }
 
     @Test
-    void hidesArgumentsOfExecFromViewersAndAuditLog() throws IOException {
+    void hidesArgumentsOfExecFromOtherUsersAndAuditLog() throws IOException {
         node.skep("task", "exec", "host.1", "echo", "password hunter2").expectSuccess();
         String events = "events --since 10m --until 0s --filter type=task";
 
-        assertThat(node.sshAs("operator", key, "", events).expectSuccess()).contains("hunter2");
+        assertThat(node.skep(events).expectSuccess()).contains("hunter2");
+        assertThat(node.sshAs("admin", key, "", events).expectSuccess()).doesNotContain("hunter2");
         assertThat(node.sshAs("viewer", key, "", events).expectSuccess())
                 .contains("command=echo ***")
                 .doesNotContain("hunter2");

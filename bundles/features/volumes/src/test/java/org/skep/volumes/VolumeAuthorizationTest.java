@@ -1,14 +1,20 @@
 package org.skep.volumes;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.skep.api.command.Role;
+import org.skep.control.Volumes;
+import org.skep.control.access.Principal;
 import org.skep.control.client.AuthorizationTestBase;
 import org.skep.control.server.LocalControlFixture;
+import org.skep.protocol.Volume;
 import org.skep.protocol.control.MoveVolumeRequest;
 import org.skep.protocol.volume.ForgetSnapshotsRequest;
 import org.skep.protocol.volume.SnapshotDeletion;
@@ -113,5 +119,23 @@ class VolumeAuthorizationTest extends AuthorizationTestBase {
     @MethodSource("indirectChanges")
     void restrictedOperatorCannotAffectPrivilegedService(String name, Call call) throws InterruptedException {
         assertProtectsPrivilegedService(call);
+    }
+
+    @Test
+    void onlyAdminsSeeTheOutputOfABackupsCommand() {
+        managers.store().write(tx -> {
+            Volume.Builder volume = tx.volumes().named("etc").orElseThrow().toBuilder();
+            volume.getBackupBuilder()
+                    .addRunsBuilder()
+                    .getProblemBuilder()
+                    .setMessage("failed")
+                    .setOutput("hunter2");
+            tx.update(volume.build());
+        });
+        for (Role role : Role.values()) {
+            Volumes volumes = new Principal(name(role), () -> role).get(control::volumes);
+            assertThat(List.of(volumes.get("etc").toString(), volumes.list().toString()))
+                    .allMatch(text -> text.contains("hunter2") == (role == Role.ADMIN));
+        }
     }
 }

@@ -18,6 +18,7 @@ import org.skep.protocol.volume.VolumeLocation;
 import org.skep.rules.StockEngine;
 import org.skep.rules.volume.DrainRules;
 import org.skep.store.View;
+import org.skep.volumes.node.BackupProblems;
 
 /** Selects and checks the node that runs restic. */
 record BackupNodes(View view) {
@@ -86,8 +87,11 @@ record BackupNodes(View view) {
         VolumeBackupStepResult step = response.getVolumeBackup();
         if (step.hasProblem()) {
             BackupProblem problem = step.getProblem();
-            throw SkepException.state(
-                    problem.getCode(), "node " + Names.of(node) + ": " + problem.getMessage(), problem.getHint());
+            throw BackupProblems.withOutput(
+                    problem.getCode(),
+                    "node " + Names.of(node) + ": " + problem.getMessage(),
+                    problem.getHint(),
+                    problem.getOutput());
         }
         return step;
     }

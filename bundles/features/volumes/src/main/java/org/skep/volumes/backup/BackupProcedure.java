@@ -43,6 +43,9 @@ final class BackupProcedure {
     /** The volumes that have temporary files on the node only from this run. */
     private final Set<VolumeRun> copied = new HashSet<>();
 
+    /** The volumes whose {@code before} command could not run. */
+    private final Set<VolumeRun> unprepared = new HashSet<>();
+
     private Instant moment;
 
     BackupProcedure(RunGroup group) {
@@ -62,6 +65,7 @@ final class BackupProcedure {
             stopTasks();
         }
         group.forEach(this::save);
+        consistent.removeAll(unprepared);
         consistent.retainAll(group.members());
         group.lease.update(volume -> VolumeLease.withStoppedTasks(withRecoveryPoint(volume), false));
         group.forEach(member -> {
@@ -91,8 +95,8 @@ final class BackupProcedure {
         }
         member.showStep("opening the repository");
         member.call(node, step(member, VolumeBackupStep.Action.PREPARE));
-        if (policy.getBeforeCount() > 0) {
-            new BeforeCommand(member).run(node, policy.getBeforeList());
+        if (policy.getBeforeCount() > 0 && !new BeforeCommand(member).run(node, policy.getBeforeList())) {
+            unprepared.add(member);
         }
         if (mode == VolumeBackupPolicy.Mode.STOP
                 && member.rights().userOf(BackupSetting.BACKUP_SETTING_MODE).isPresent()) {
@@ -164,7 +168,9 @@ final class BackupProcedure {
 
     private void save(VolumeRun member) throws InterruptedException {
         group.showStep(VolumeBackupSummary.SAVING_STEP);
-        Consistency consistency = consistent.contains(member) ? Consistency.CONSISTENT : Consistency.NOT_CONSISTENT;
+        Consistency consistency = consistent.contains(member) && !unprepared.contains(member)
+                ? Consistency.CONSISTENT
+                : Consistency.NOT_CONSISTENT;
         VolumeBackupStepResult saved = member.call(
                 node,
                 step(member, VolumeBackupStep.Action.SAVE)

@@ -9,12 +9,12 @@ import java.util.function.UnaryOperator;
 import org.skep.api.SkepException;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
-import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeBackupStatus;
 import org.skep.rules.volume.BackupRetries;
 import org.skep.rules.volume.VolumeBackupSummary;
 import org.skep.store.Store;
+import org.skep.volumes.node.BackupProblems;
 
 /** Reads and changes the backups and restores that a volume records. */
 final class BackupRuns {
@@ -88,10 +88,7 @@ final class BackupRuns {
                 run -> run.setState(VolumeBackupRun.State.FAILED)
                         .clearStep()
                         .setFinishedAt(Times.timestamp(now))
-                        .setProblem(BackupProblem.newBuilder()
-                                .setCode(cause.code())
-                                .setMessage(cause.getMessage())
-                                .setHint(cause.hint())));
+                        .setProblem(BackupProblems.of(cause)));
     }
 
     /** Sets the next run at the end of a scheduled backup. Repeating a backup that has stopped tasks would be an outage. */

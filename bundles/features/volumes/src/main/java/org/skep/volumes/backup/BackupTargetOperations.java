@@ -11,6 +11,7 @@ import org.skep.api.SkepException;
 import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
+import org.skep.control.server.authz.CallAuthorization;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.StoredContent;
@@ -58,7 +59,15 @@ public record BackupTargetOperations(ManagerStore store) implements ControlMetho
     }
 
     List<BackupTarget> list() {
-        return new BackupTargets(store.view()).list();
+        View view = store.view();
+        // An option can have a login, as in sftp.command.
+        boolean admin = CallAuthorization.isAdmin(view);
+        return new BackupTargets(view)
+                .list().stream()
+                        .map(target -> admin
+                                ? target
+                                : target.toBuilder().clearOptions().build())
+                        .toList();
     }
 
     /**

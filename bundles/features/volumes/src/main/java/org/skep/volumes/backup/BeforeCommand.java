@@ -2,7 +2,6 @@ package org.skep.volumes.backup;
 
 import java.util.List;
 import java.util.Optional;
-import org.skep.api.SkepException;
 import org.skep.control.server.NodeCall;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
@@ -10,17 +9,19 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.ReachRequest;
+import org.skep.volumes.node.BackupProblems;
 
 /** Runs the {@code before} command of a backup. */
 record BeforeCommand(VolumeRun member) {
     private static final int MAX_ERROR_OUTPUT = 300;
 
-    void run(Node node, List<String> command) throws InterruptedException {
+    /** @return false if no task could run the command */
+    boolean run(Node node, List<String> command) throws InterruptedException {
         Optional<Task> task = new BeforeCommandTask(member.view()).find(member.volume(), node, member.rights());
         if (task.isEmpty()) {
             member.warn("the before command of volume " + member.name()
-                    + " did not run, because no task writes to the volume");
-            return;
+                    + " did not run, because no task writes to the volume; the snapshot is not consistent");
+            return false;
         }
         member.showStep("running the before command");
         ExecStart.Builder start =
@@ -36,15 +37,16 @@ record BeforeCommand(VolumeRun member) {
             if (output.getWhatCase() != ExecOutput.WhatCase.EXIT_CODE || output.getExitCode() != 0) {
                 String errorOutput =
                         errors.toString().replaceAll("\\p{Cntrl}+", " ").strip();
-                String reason = output.hasProblem()
-                        ? output.getProblem().getMessage()
-                        : "exit status " + output.getExitCode() + (errorOutput.isEmpty() ? "" : ": " + errorOutput);
-                throw SkepException.state(
+                String reason =
+                        output.hasProblem() ? output.getProblem().getMessage() : "exit status " + output.getExitCode();
+                throw BackupProblems.withOutput(
                         "BEFORE_COMMAND_FAILED",
                         "the before command failed in task " + TaskNames.of(task.get()) + ": " + reason,
-                        "try the command with \"task exec\"");
+                        "try the command with \"task exec\"",
+                        errorOutput);
             }
         }
+        return true;
     }
 
     /** Keeps the end of the command's standard error, and returns whether the command has ended. */

@@ -39,7 +39,8 @@ record BackupRunWaiter(Control control, Session session, Volume volume) {
             BackupProblem problem = run.getProblem();
             throw SkepException.state(
                     problem.getCode(),
-                    describeFailure(run) + Names.of(volume) + ": " + problem.getMessage(),
+                    describeFailure(run) + Names.of(volume) + ": " + problem.getMessage()
+                            + (problem.getOutput().isEmpty() ? "" : ": " + problem.getOutput()),
                     problem.getHint());
         }
         return Outcome.text(DeletionRules.shortId(run.getSnapshotId()));

@@ -39,8 +39,9 @@ record VolumeCopier(VolumeNodes nodes) {
      *
      * @param settings the request for both nodes, without its step
      * @param transferred counts the bytes that the source sends
+     * @return when the source started, for the settings of the next copy
      */
-    void copy(Node source, Node destination, VolumeTransfer settings, AtomicLong transferred)
+    Timestamp copy(Node source, Node destination, VolumeTransfer settings, AtomicLong transferred)
             throws InterruptedException {
         CompletableFuture<Void> failed = new CompletableFuture<>();
         Relay sender = new Relay(source, transferred, failed);
@@ -48,13 +49,16 @@ record VolumeCopier(VolumeNodes nodes) {
         MessageSink<ToNode> toSource = sender.start(settings.toBuilder().setStep(VolumeTransfer.Step.SEND));
         try {
             receiver.peer.complete(toSource);
-            await(source, sender.startedAt, failed, () -> 0);
-            MessageSink<ToNode> toDestination = receiver.start(
-                    settings.toBuilder().setStep(VolumeTransfer.Step.RECEIVE).setStartedAt(sender.startedAt.join()));
+            await(source, sender.started, failed, () -> 0);
+            MessageSink<ToNode> toDestination = receiver.start(settings.toBuilder()
+                    .setStep(VolumeTransfer.Step.RECEIVE)
+                    .setStartedAt(sender.started.join().getStartedAt())
+                    .addAllStalePaths(sender.started.join().getStalePathsList()));
             try {
                 sender.peer.complete(toDestination);
                 // The receiver's result is decisive: rsync reports the sender's errors there too.
                 await(destination, receiver.done, failed, transferred::get);
+                return sender.started.join().getStartedAt();
             } finally {
                 toDestination.end();
             }
@@ -75,7 +79,7 @@ record VolumeCopier(VolumeNodes nodes) {
         private final AtomicLong bytes;
         private final CompletableFuture<Void> failed;
         private final CompletableFuture<MessageSink<ToNode>> peer = new CompletableFuture<>();
-        private final CompletableFuture<Timestamp> startedAt = new CompletableFuture<>();
+        private final CompletableFuture<VolumeTransferOutput> started = new CompletableFuture<>();
         private final CompletableFuture<Void> done = new CompletableFuture<>();
 
         Relay(Node node, AtomicLong bytes, CompletableFuture<Void> failed) {
@@ -99,7 +103,7 @@ record VolumeCopier(VolumeNodes nodes) {
             }
             VolumeTransferOutput output = message.getVolumeTransfer();
             switch (output.getWhatCase()) {
-                case STARTED_AT -> startedAt.complete(output.getStartedAt());
+                case STARTED_AT -> started.complete(output);
                 case DATA -> {
                     bytes.addAndGet(output.getData().size());
                     return forward(output.getData());

@@ -1,8 +1,10 @@
 package org.skep.volumes.move;
 
+import com.google.protobuf.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,6 +64,7 @@ final class VolumeMoveRun {
     private final Map<String, VolumeData> sourceData = new LinkedHashMap<>();
     private final Set<String> overwritable = new HashSet<>();
     private final Set<String> earlierTaskIds = new HashSet<>();
+    private final Map<String, Timestamp> copyStarts = new HashMap<>();
     private final AtomicLong transferred = new AtomicLong();
     private VolumeLease lease;
     private long reportedAt = System.nanoTime();
@@ -291,7 +294,9 @@ final class VolumeMoveRun {
             settings.setName(volume.getKey())
                     .setOverwrite(overwritable.contains(volume.getKey()))
                     .setRequiredBytes(volume.getValue().getSizeBytes());
-            new VolumeCopier(nodes).copy(source, destination, settings.build(), transferred);
+            settings.setStartedAt(copyStarts.getOrDefault(volume.getKey(), Timestamp.getDefaultInstance()));
+            copyStarts.put(
+                    volume.getKey(), new VolumeCopier(nodes).copy(source, destination, settings.build(), transferred));
         }
     }
 

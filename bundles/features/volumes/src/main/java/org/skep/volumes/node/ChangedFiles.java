@@ -46,12 +46,7 @@ record ChangedFiles(Path root, FileTime since) {
                 if (!Files.isDirectory(copyRoot.resolve(root.relativize(directory)), LinkOption.NOFOLLOW_LINKS)) {
                     return FileVisitResult.SKIP_SUBTREE;
                 }
-                // A rename changes the directory and its new parent, but not the files, whose copies may be other
-                // files.
-                if (renamed.isEmpty()
-                        && !directory.equals(root)
-                        && hasChanged(directory)
-                        && hasChanged(directory.getParent())) {
+                if (renamed.isEmpty() && mayBeRenamed(directory)) {
                     renamed = Optional.of(directory);
                 }
                 return FileVisitResult.CONTINUE;
@@ -88,7 +83,12 @@ record ChangedFiles(Path root, FileTime since) {
         }
     }
 
-    private boolean hasChanged(Path entry) throws IOException {
+    /** A rename changes the directory and its new parent, but not the files, whose copies may be other files. */
+    boolean mayBeRenamed(Path directory) throws IOException {
+        return !directory.equals(root) && hasChanged(directory) && hasChanged(directory.getParent());
+    }
+
+    boolean hasChanged(Path entry) throws IOException {
         if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedIOException();
         }

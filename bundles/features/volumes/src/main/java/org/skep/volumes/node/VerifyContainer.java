@@ -68,17 +68,20 @@ record VerifyContainer(RuntimeDriver driver, String nodeId, String name) {
                 TaskExit exit =
                         controller.exited().toCompletableFuture().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
                 if (!exit.successful()) {
-                    throw SkepException.state(
+                    throw BackupProblems.withOutput(
                             FAILED,
                             "the verify command failed with exit status " + exit.code()
-                                    + (exit.reason().isEmpty() ? "" : " (" + exit.reason() + ")") + output(controller),
-                            "check the command, and the volume's backup mode and before command");
+                                    + (exit.reason().isEmpty() ? "" : " (" + exit.reason() + ")"),
+                            "\"volume inspect\" shows the output; check the command,"
+                                    + " and the volume's backup mode and before command",
+                            output(controller));
                 }
             } catch (TimeoutException e) {
-                throw SkepException.state(
+                throw BackupProblems.withOutput(
                         "BACKUP_TIMEOUT",
-                        "the verify command did not finish in " + GoDuration.print(timeout) + output(controller),
-                        "raise the limit with \"volume update --backup-timeout\"");
+                        "the verify command did not finish in " + GoDuration.print(timeout),
+                        "raise the limit with \"volume update --backup-timeout\"",
+                        output(controller));
             } catch (ExecutionException e) {
                 throw new IllegalStateException(e);
             }
@@ -165,7 +168,7 @@ record VerifyContainer(RuntimeDriver driver, String nodeId, String name) {
         return new TaskDescription(name, name, "", "", nodeId, config, limits, List.of(), List.of(none), Map.of());
     }
 
-    /** Returns the end of the output as the suffix of a message. */
+    /** Returns the end of the output. */
     private static String output(TaskController controller) throws InterruptedException {
         StringBuffer tail = new StringBuffer();
         CountDownLatch ended = new CountDownLatch(1);
@@ -187,7 +190,6 @@ record VerifyContainer(RuntimeDriver driver, String nodeId, String name) {
                 tail.append(" (the output is incomplete)");
             }
         }
-        String text = tail.toString().replaceAll("\\p{C}+", " ").strip();
-        return text.isEmpty() ? "" : ": " + text;
+        return tail.toString().replaceAll("\\p{C}+", " ").strip();
     }
 }

@@ -51,7 +51,9 @@ final class VolumeBackupHandler {
                     ? perform(directories, step)
                     : performExclusively(directories, step);
         } catch (SkepException e) {
-            return problem(e.code(), e.getMessage(), e.hint());
+            return VolumeBackupStepResult.newBuilder()
+                    .setProblem(BackupProblems.of(e))
+                    .build();
         } catch (IOException e) {
             return fileProblem(step, e);
         } catch (UncheckedIOException e) {

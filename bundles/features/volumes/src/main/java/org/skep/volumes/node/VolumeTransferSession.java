@@ -99,7 +99,11 @@ final class VolumeTransferSession implements MessageSink<ToNode> {
             // After this, the first write to a mapped page updates the file's modification time again.
             StagingDirectory.flush(directory);
         }
-        respond(VolumeTransferOutput.newBuilder().setStartedAt(start).build());
+        VolumeTransferOutput.Builder started = VolumeTransferOutput.newBuilder().setStartedAt(start);
+        if (request.getLast() && request.getStartedAt().getSeconds() > 0) {
+            started.addAllStalePaths(new StalePaths(directory).findSince(Times.instant(request.getStartedAt())));
+        }
+        respond(started.build());
         copy(Rsync.sender(directory));
     }
 
@@ -109,6 +113,7 @@ final class VolumeTransferSession implements MessageSink<ToNode> {
             whileUnused(this::prepare);
         }
         StagingDirectory staging = StagingDirectory.forMove(volumes.existing(request.getName()));
+        new StalePaths(staging.path()).invalidate(request.getStalePathsList());
         copy(Rsync.receiver(staging.path()));
         if (!request.getLast()) {
             staging.invalidateFilesModifiedSince(Times.instant(request.getStartedAt()));

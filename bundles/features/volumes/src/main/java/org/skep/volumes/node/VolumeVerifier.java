@@ -57,7 +57,9 @@ final class VolumeVerifier {
             interrupted = true;
             return VolumeBackupHandler.problem("BACKUP_INTERRUPTED", "the restore test was interrupted", "try again");
         } catch (SkepException e) {
-            return VolumeBackupHandler.problem(e.code(), e.getMessage(), e.hint());
+            return VolumeBackupStepResult.newBuilder()
+                    .setProblem(BackupProblems.of(e))
+                    .build();
         } catch (IOException e) {
             return VolumeBackupHandler.problem(
                     "RESTORE_FAILED", "cannot restore a copy of the snapshot: " + IoReasons.of(e), "");

@@ -375,8 +375,22 @@ class VolumeBackupsTest {
         backups.backUp("data", LIVE.toBuilder().addBefore("dump").build());
 
         assertThat(awaitResult().getProblem().getMessage())
-                .isEqualTo("the before command failed in task db.1: exit status 2: no database");
+                .isEqualTo("the before command failed in task db.1: exit status 2");
+        assertThat(awaitResult().getProblem().getOutput()).isEqualTo("no database");
         assertThat(nodes.steps).containsExactly("PREPARE", "EXEC");
+    }
+
+    @Test
+    void snapshotIsNotConsistentIfTheBeforeCommandCannotRun() throws InterruptedException {
+        backups.backUp(
+                "data",
+                LIVE.toBuilder()
+                        .setMode(VolumeBackupPolicy.Mode.STOP)
+                        .addBefore("dump")
+                        .build());
+
+        assertThat(awaitResult().getConsistency()).isEqualTo(Consistency.NOT_CONSISTENT);
+        assertThat(volume().getBackup().getRecoveryPointsList()).isEmpty();
     }
 
     @Test

@@ -35,6 +35,7 @@ import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskExit;
 import org.skep.api.runtime.TaskMount;
 import org.skep.protocol.reach.VolumeVerification;
+import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.VolumeBackupStepResult;
 
 /** Tests the node's side of restore tests, with a fake restic and a fake runtime. */
@@ -140,7 +141,9 @@ esac
     @Test
     void reportsTheExitStatusAndTheOutput() {
         exit.complete(new TaskExit(3, ""));
-        assertThat(verify().getProblem().getMessage()).endsWith("exit status 3: no rows");
+        BackupProblem problem = verify().getProblem();
+        assertThat(problem.getMessage()).endsWith("exit status 3");
+        assertThat(problem.getOutput()).isEqualTo("no rows");
     }
 
     @Test

@@ -86,6 +86,7 @@ public final class VolumeBackupTree {
                 .has(run.hasPause(), "Pause", run.getPause(), Tree::nanos)
                 .has(run.hasFailover(), "LostNode", run.getFailover(), Failover::getHostname)
                 .some("Error", run.getProblem().getMessage())
+                .some("Output", run.getProblem().getOutput())
                 .some("Warnings", List.copyOf(run.getWarningsList()))
                 .build();
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -21,9 +22,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
+import org.skep.api.command.Role;
 import org.skep.control.Events.Event;
 import org.skep.control.TaskAccess;
+import org.skep.control.access.Principal;
 import org.skep.control.server.LocalEvents;
+import org.skep.control.server.exec.ExecEvents;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Meta;
 import org.skep.protocol.Service;
@@ -336,5 +340,18 @@ class TaskAccessClientTest {
                     assertThat(e.code()).isEqualTo(code);
                     assertThat(e.line()).contains(fragment).doesNotContain("\n");
                 });
+    }
+
+    @Test
+    void onlyItsUserSeesTheArgumentsOfACommand() {
+        Event event = new Event(
+                Instant.EPOCH, "task", "exec_start", "t1", Map.of("command", "mysql -phunter2", "user", "anna"));
+
+        assertThat(ExecEvents.visibleTo(new Principal("anna", () -> Role.OPERATOR), event))
+                .isEqualTo(event);
+        assertThat(ExecEvents.visibleTo(new Principal("ben", () -> Role.ADMIN), event)
+                        .toString())
+                .contains("mysql")
+                .doesNotContain("hunter2");
     }
 }

@@ -8,7 +8,7 @@ import org.skep.api.text.Secrecy;
 import org.skep.docker.json.JsonReader;
 import org.skep.template.Json;
 
-/** Masks command arguments in the events of this node's engine. */
+/** Masks command arguments in the events of this node's engine, which do not name their user. */
 final class EngineEvents {
 
     private static final String EXEC_ACTION_PREFIX = "exec_";

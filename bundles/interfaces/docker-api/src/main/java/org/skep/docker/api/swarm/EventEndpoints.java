@@ -10,11 +10,9 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.function.UnaryOperator;
 import org.skep.control.Control;
 import org.skep.control.Events;
 import org.skep.control.SwarmLifecycle;
-import org.skep.control.access.Permission;
 import org.skep.docker.api.http.ApiCall;
 import org.skep.docker.api.http.ApiRouter;
 import org.skep.docker.api.http.DisconnectWatcher;
@@ -35,9 +33,6 @@ public record EventEndpoints(
         Optional<Instant> since = call.query("since").flatMap(Timestamps::parse);
         Optional<Instant> until = call.query("until").flatMap(Timestamps::parse);
         boolean isManager = new ManagerRoleGuard(swarm).isManager();
-        UnaryOperator<String> redact =
-                call.principal().has(Permission.EXEC) ? UnaryOperator.identity() : EngineEvents::withoutExecArguments;
-
         // A manager without an engine still streams swarm events, so openStream returns an empty response on such a
         // manager. On any other node without an engine, openStream throws.
         try (EngineResponse engineEvents = filter.includesEngineEvents()
@@ -52,8 +47,7 @@ public record EventEndpoints(
             // instead, so that the client does not take the events for complete.
             OutputStream stream = call.stream("application/json");
             disconnectWatcher.runUntilDisconnect(call.exchange(), () -> {
-                CompletableFuture<Void> engineCopy =
-                        disconnectWatcher.runAsync(() -> copy(engineEvents, stream, redact));
+                CompletableFuture<Void> engineCopy = disconnectWatcher.runAsync(() -> copy(engineEvents, stream));
                 if (swarmEvents.isPresent()) {
                     Thread requestThread = Thread.currentThread();
                     if (engineEvents != EngineResponse.EMPTY && until.isEmpty()) {
@@ -90,11 +84,11 @@ public record EventEndpoints(
         }
     }
 
-    private static void copy(EngineResponse source, OutputStream stream, UnaryOperator<String> redact) {
+    private static void copy(EngineResponse source, OutputStream stream) {
         try {
             BufferedReader lines = new BufferedReader(new InputStreamReader(source.body(), StandardCharsets.UTF_8));
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                write(stream, (redact.apply(line) + "\n").getBytes(StandardCharsets.UTF_8));
+                write(stream, (EngineEvents.withoutExecArguments(line) + "\n").getBytes(StandardCharsets.UTF_8));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

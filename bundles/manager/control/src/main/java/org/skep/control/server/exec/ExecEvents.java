@@ -7,7 +7,6 @@ import java.util.TreeMap;
 import org.skep.api.text.Secrecy;
 import org.skep.control.Events.Event;
 import org.skep.control.Stacks;
-import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
@@ -20,12 +19,12 @@ public record ExecEvents(Task task, ExecStart command, Requester by) {
     private static final String COMMAND = "command";
 
     /**
-     * Returns the event as the user may see it. Arguments may contain passwords in any form, so a user without the exec
-     * permission sees only the program name.
+     * Returns the event as the user may see it. Arguments may contain passwords in any form, so other users see only
+     * the program's name.
      */
     public static Event visibleTo(Principal user, Event event) {
         String command = event.attributes().get(COMMAND);
-        if (command == null || user.has(Permission.EXEC)) {
+        if (command == null || user.user().equals(event.attributes().get("user"))) {
             return event;
         }
         Map<String, String> attributes = new TreeMap<>(event.attributes());

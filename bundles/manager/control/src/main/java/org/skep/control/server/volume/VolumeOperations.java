@@ -19,6 +19,7 @@ import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.RandomNames;
+import org.skep.control.server.authz.CallAuthorization;
 import org.skep.control.server.validation.NameValidator;
 import org.skep.control.server.validation.SpecLimits;
 import org.skep.control.support.ControlErrors;
@@ -44,6 +45,7 @@ import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.control.VolumeList;
 import org.skep.protocol.control.VolumeRemoval;
 import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeQuery;
 import org.skep.protocol.volume.VolumeReport;
@@ -89,13 +91,29 @@ public final class VolumeOperations implements ControlMethods {
 
     /** Includes the records of host paths, which the client leaves out of its list of volumes. */
     public List<Volume> list() {
-        return store.view().volumes().all().stream()
+        View view = store.view();
+        boolean admin = CallAuthorization.isAdmin(view);
+        return view.volumes().all().stream()
+                .map(volume -> visible(volume, admin))
                 .sorted(Comparator.comparing(Names::of))
                 .toList();
     }
 
     public Volume get(String reference) {
-        return ReferenceResolver.volume(store.view(), reference);
+        View view = store.view();
+        return visible(ReferenceResolver.volume(view, reference), CallAuthorization.isAdmin(view));
+    }
+
+    /** The output of a backup's command may have data that the user cannot read. */
+    private static Volume visible(Volume volume, boolean admin) {
+        if (admin || volume.getBackup().getRunsList().stream().noneMatch(VolumeBackupRun::hasProblem)) {
+            return volume;
+        }
+        Volume.Builder visible = volume.toBuilder();
+        visible.getBackupBuilder().getRunsBuilderList().stream()
+                .filter(VolumeBackupRun.Builder::hasProblem)
+                .forEach(run -> run.getProblemBuilder().clearOutput());
+        return visible.build();
     }
 
     /** Returns the volumes with the copies that exist now. Nodes that do not answer keep their recorded copies. */
