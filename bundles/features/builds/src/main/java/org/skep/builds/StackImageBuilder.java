@@ -63,7 +63,7 @@ record StackImageBuilder(
             SwarmImageName name = StackImages.storedName(project, service);
             ResolvedImage image = images.store(name, Optional.ofNullable(digests.get(name.repository())));
             SwarmImageName pinned = SwarmImageName.parse(image.reference());
-            builds.publish(pinned, files.archive().commit().or(inputs::commit));
+            builds.publish(project.name(), pinned, files.archive().commit().or(inputs::commit));
             digests.put(name.repository(), pinned.digest());
             stored.put(service, image);
         }

@@ -30,7 +30,7 @@ public final class FakeSwarmBuilds implements SwarmBuilds {
     }
 
     @Override
-    public void publish(SwarmImageName image, Optional<String> commit) {
+    public void publish(String stack, SwarmImageName image, Optional<String> commit) {
         commit.ifPresent(id -> sources.putIfAbsent(new SwarmImageName(image.repository(), "", image.digest()), id));
     }
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -20,6 +21,7 @@ import org.skep.api.swarm.SwarmTransaction;
 import org.skep.api.swarm.SwarmView;
 import org.skep.command.support.feature.StoredBuild;
 import org.skep.command.support.feature.SwarmBuilds;
+import org.skep.protocol.ImageOwner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,13 +72,14 @@ public final class BuildCatalog implements SwarmBuilds {
     }
 
     @Override
-    public void publish(SwarmImageName image, Optional<String> commit) throws InterruptedException {
+    public void publish(String stack, SwarmImageName image, Optional<String> commit) throws InterruptedException {
         StoredTag tag = new StoredTag(image.repository(), image.tag(), image.digest());
         swarm.update(tx -> {
             if (!isStored(tx, tag.manifestKey())) {
                 throw ImageCatalog.notFound(image);
             }
             tx.put(StoredTag.TYPE, tag.key(), tag);
+            tx.put(ImageOwner.TYPE, image.repository(), new ImageOwner(stack));
             if (!sources(tx).containsKey(new SwarmImageName(image.repository(), "", image.digest()))) {
                 StoredTag source = new StoredTag(image.repository(), newSource(tx, image, commit), image.digest());
                 tx.put(StoredTag.SOURCE_TYPE, source.key(), source);
@@ -115,7 +118,7 @@ public final class BuildCatalog implements SwarmBuilds {
         return sources;
     }
 
-    /** Removes the sources and builds whose images have been removed. */
+    /** Removes the sources, builds and owners whose images have been removed. */
     static void removeOrphans(SwarmTransaction tx) {
         for (Resource<StoredTag> source : tx.resources(StoredTag.SOURCE_TYPE)) {
             if (!isStored(tx, source.value().manifestKey())) {
@@ -127,6 +130,26 @@ public final class BuildCatalog implements SwarmBuilds {
                     .noneMatch(image -> isStored(tx, StoredManifest.key(image.getKey(), image.getValue())))) {
                 tx.delete(BUILD, build.name());
             }
+        }
+        updateOwners(tx);
+    }
+
+    private static void updateOwners(SwarmTransaction tx) {
+        Set<String> repositories = ImageCatalog.manifests(tx).stream()
+                .map(StoredManifest::repository)
+                .collect(Collectors.toSet());
+        tx.resources(ImageOwner.TYPE).stream()
+                .filter(owner -> !repositories.contains(owner.name()))
+                .forEach(owner -> tx.delete(ImageOwner.TYPE, owner.name()));
+        // Version 0.7.0 has stored the stack only with the build.
+        for (Resource<StoredBuild> build : tx.resources(BUILD)) {
+            build.value().digests().keySet().stream()
+                    .filter(repository -> repositories.contains(repository)
+                            && tx.get(ImageOwner.TYPE, repository).isEmpty())
+                    .forEach(repository -> tx.put(
+                            ImageOwner.TYPE,
+                            repository,
+                            new ImageOwner(build.value().stack())));
         }
     }
 

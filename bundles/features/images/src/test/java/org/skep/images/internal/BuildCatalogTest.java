@@ -19,7 +19,7 @@ class BuildCatalogTest extends ImageStoreFixture {
     private final BuildCatalog builds = new BuildCatalog(swarm.swarm());
 
     private String publish(SwarmImageName image, Optional<String> commit) throws InterruptedException {
-        builds.publish(image, commit);
+        builds.publish("shop", image, commit);
         return builds.sources().get(new SwarmImageName(image.repository(), "", image.digest()));
     }
 

@@ -16,9 +16,10 @@ public interface SwarmBuilds {
      * Points a tag at a built image, and records the image's source unless the image has one. The source is the short
      * commit ID or else a short digest. A source works like a tag that never moves, but does not keep its image.
      *
+     * @param stack becomes the owner of the repository
      * @param image has a tag and a digest
      */
-    void publish(SwarmImageName image, Optional<String> commit) throws InterruptedException;
+    void publish(String stack, SwarmImageName image, Optional<String> commit) throws InterruptedException;
 
     /** Returns the sources of the built images. A key has a digest and no tag. */
     Map<SwarmImageName, String> sources() throws InterruptedException;

@@ -3,8 +3,8 @@ package org.skep.docker.api.swarm;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.RegistryCredentials;
 import org.skep.control.Control;
@@ -30,7 +30,7 @@ record RegistryAuthHeader(Control control) {
         String registry =
                 RegistryLogins.registryOf(spec.getTask().getContainer().getImage());
         Optional<String> login = call.exchange().header(HEADER).flatMap(RegistryAuthHeader::parse);
-        login.filter(credentials -> !wouldBreakLogin(registry, credentials))
+        login.filter(credentials -> !call.exchange().scope().isLimited() && mayStore(registry, credentials))
                 .ifPresent(credentials -> control.registries().login(registry, credentials));
         boolean hasRegistry =
                 !spec.getTask().getContainer().getPullOptions().getRegistry().isEmpty();
@@ -43,25 +43,30 @@ record RegistryAuthHeader(Control control) {
     }
 
     /** Some clients send their stored password with each request, even if that password has expired. */
-    private boolean wouldBreakLogin(String registry, String credentials) {
-        JsonValue login = JsonReader.read(credentials.getBytes(StandardCharsets.UTF_8));
-        try {
-            String password = login.get("password").map(JsonValue::text).orElse("");
-            if (!password.isEmpty() && control.images().hasOtherLogin(registry, credentials)) {
-                String server = registry.equals(RegistryLogins.DEFAULT) ? "" : registry;
-                String user = login.get("username").map(JsonValue::text).orElse("");
-                control.images().verify(new RegistryCredentials(server, user, password, ""));
-            }
-            return false;
-        } catch (SkepException e) {
-            boolean refused = e.code().equals(ErrorCodes.LOGIN_REFUSED);
-            if (refused) {
-                LOG.warn(
-                        "Keeping the login for registry {}, because the registry refuses the login of a request",
-                        registry);
-            }
-            return refused;
+    private boolean mayStore(String registry, String credentials) {
+        if (!control.images().hasOtherLogin(registry, credentials)) {
+            return true;
         }
+        JsonValue login = JsonReader.read(credentials.getBytes(StandardCharsets.UTF_8));
+        UnaryOperator<String> field =
+                name -> login.get(name).map(JsonValue::text).orElse("");
+        String server = registry.equals(RegistryLogins.DEFAULT) ? "" : registry;
+        String cause = "this node has no engine";
+        try {
+            if (control.images()
+                    .verify(new RegistryCredentials(
+                            server, field.apply("username"), field.apply("password"), field.apply("identitytoken")))
+                    .isPresent()) {
+                return true;
+            }
+        } catch (SkepException e) {
+            cause = e.code();
+        }
+        LOG.warn(
+                "Keeping the login for registry {}, because the registry has not accepted the login of a request: {}",
+                registry,
+                cause);
+        return false;
     }
 
     /** Returns empty if the header has no credentials or is malformed. Docker also ignores such headers. */

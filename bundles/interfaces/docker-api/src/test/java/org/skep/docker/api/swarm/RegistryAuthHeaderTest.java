@@ -35,10 +35,11 @@ class RegistryAuthHeaderTest {
             {"username":"","identitytoken":"t"}             | 1
             {"username":"","password":"","identitytoken":""} | 0
             {"Username":"anna","Password":"expired"}        | 0
-            {"username":"anna","password":"unreachable"}    | 1
+            {"username":"anna","password":"unreachable"}    | 0
+            {"username":"anna","password":"no engine"}      | 0
             {}                                              | 0
             """)
-    void storesOnlyCredentialsThatTheRegistryDoesNotRefuse(String header, int kept) {
+    void replacesALoginOnlyIfTheRegistryAcceptsTheNewLogin(String header, int kept) {
         List<Object> logins = new ArrayList<>();
         FakeLeader leader = new FakeLeader().onChange(ControlGrpc.getLoginMethod(), logins::add);
         Registries registries = new Registries(new StubControl(leader).leader(), () -> {});
@@ -48,6 +49,7 @@ class RegistryAuthHeaderTest {
                         .password()) {
                     case "expired" -> throw SkepException.user(ErrorCodes.LOGIN_REFUSED, "refused", "");
                     case "unreachable" -> throw SkepException.external("LOGIN_FAILED", "timeout", "", null);
+                    case "no engine" -> Optional.empty();
                     default -> Optional.of(args[0]);
                 }));
         RecordingExchange asked = new RecordingExchange(Role.OPERATOR, "POST", "/services/create", "")

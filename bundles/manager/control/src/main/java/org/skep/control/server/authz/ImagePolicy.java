@@ -1,6 +1,7 @@
 package org.skep.control.server.authz;
 
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -13,10 +14,13 @@ import org.skep.api.runtime.SwarmImageName;
 import org.skep.control.Stacks;
 import org.skep.control.support.ControlErrors;
 import org.skep.control.support.ErrorValues;
+import org.skep.protocol.ImageOwner;
 import org.skep.protocol.PreStartStep;
 import org.skep.protocol.RegistryLogins;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.extension.PluginResources;
+import org.skep.protocol.extension.PluginValues;
 import org.skep.rules.SpecsInUse;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
@@ -31,7 +35,10 @@ public record ImagePolicy(View view, StackScope scope) {
     public void checkRead(String image) {
         String repository = repository(image);
         boolean allowed = SwarmImageName.hasHost(image)
-                ? isOwn(repository) || (isUsed(repository, ownServices()) && longestOtherStack(repository) == 0)
+                ? isOwn(repository)
+                        || (isUsed(repository, ownServices())
+                                && owner(repository).isEmpty()
+                                && longestOtherStack(repository) == 0)
                 : isUsed(repository, ownServices())
                         || otherServices(BY_BUILT_NAME, repository)
                                 .flatMap(ImagePolicy::builtNames)
@@ -70,12 +77,24 @@ public record ImagePolicy(View view, StackScope scope) {
                         service.getTask().getContainer().getPullOptions().getRegistry(), image);
     }
 
-    /** A build names its image {@code STACK-SERVICE}, so the stacks {@code a} and {@code a-b} can use the same name. */
+    /**
+     * A build names its image {@code STACK-SERVICE}, so the stacks {@code a} and {@code a-b} can use the same name.
+     * So the name decides only for a repository that no build has stored.
+     */
     private boolean isOwn(String repository) {
         StackScope own = new StackScope(
                 scope.patterns().stream().map(ImagePolicy::asRepository).toList());
-        return longestStack(repository, own::includes) > longestOtherStack(repository)
+        return owner(repository)
+                        .map(scope::includes)
+                        .orElseGet(() -> longestStack(repository, own::includes) > longestOtherStack(repository))
                 && (isUsed(repository, ownServices()) || !isUsed(repository, otherServices(BY_REPOSITORY, repository)));
+    }
+
+    private Optional<String> owner(String repository) {
+        return view.pluginResources()
+                .get(PluginResources.id(ImageOwner.BUNDLE, ImageOwner.TYPE.kind(), withoutHost(repository)))
+                .map(resource -> PluginValues.decode(resource.getValue(), ImageOwner.class)
+                        .stack());
     }
 
     private int longestOtherStack(String repository) {

@@ -1,11 +1,11 @@
 package org.skep.runtime.docker.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -51,14 +51,12 @@ record BuildCache(EngineGateway engine, Optional<PulledImages> pulled, long maxB
      * Records the images of a build, and removes the least recently used data that exceeds the limit. A failure is only
      * logged, because it must not hide the result of the build.
      */
-    void trim(List<String> builtImages, boolean usedBuildKit) throws InterruptedException {
+    void trim(Instant start, List<String> builtImages, boolean usedBuildKit) throws InterruptedException {
         try {
-            if (usedBuildKit) {
-                // Engine 28 has renamed the parameter.
-                String path = "/build/prune?keep-storage=" + maxBytes + "&reserved-space=" + maxBytes;
-                engine.call(client -> engine.raw().post(path, JsonNodeFactory.instance.objectNode()));
-            }
             if (pulled.isPresent()) {
+                if (usedBuildKit) {
+                    new BuildKitCache(engine, pulled.get()).trim(start, maxBytes);
+                }
                 for (String name : builtImages) {
                     inspect(name)
                             .ifPresent(
@@ -71,21 +69,14 @@ record BuildCache(EngineGateway engine, Optional<PulledImages> pulled, long maxB
         }
     }
 
-    static boolean isBuilt(PulledImages.Entry image) {
-        return image.names().contains(BUILT);
-    }
-
-    /** Removes all of BuildKit's cache that no running build uses. A failure must not stop the removal of images. */
-    static void clear(EngineGateway engine) throws InterruptedException {
+    /** Removes the cache of Skep's builds. A failure must not stop the removal of images. */
+    static void clear(EngineGateway engine, PulledImages pulled) throws InterruptedException {
         try {
-            long bytes = engine.call(
-                            client -> engine.raw().post("/build/prune?all=true", JsonNodeFactory.instance.objectNode()))
-                    .path("SpaceReclaimed")
-                    .asLong();
+            long bytes = new BuildKitCache(engine, pulled).clear();
             if (bytes > 0) {
                 LOG.info("Removed {} MiB of build cache, because the disk is nearly full", bytes >> 20);
             }
-        } catch (DockerException e) {
+        } catch (IOException | DockerException e) {
             LOG.warn("Cannot remove the build cache: {}", EngineErrors.toLine(e));
         }
     }

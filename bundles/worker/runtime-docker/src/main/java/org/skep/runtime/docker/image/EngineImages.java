@@ -11,6 +11,7 @@ import com.github.dockerjava.api.model.AuthConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -212,6 +213,7 @@ public final class EngineImages implements NodeImages, ImagePusher {
         Optional<Path> program = buildx.get().filter(found -> Buildx.supports(build));
         BuildProgress progress = new BuildProgress(output);
         List<String> builtImages = new ArrayList<>();
+        Instant start = Instant.now();
         try (progress) {
             if (program.isPresent()) {
                 new Buildx(
@@ -225,7 +227,7 @@ public final class EngineImages implements NodeImages, ImagePusher {
             }
         } finally {
             builtImages.addAll(progress.stageImages());
-            cache.trim(builtImages, program.isPresent());
+            cache.trim(start, builtImages, program.isPresent());
         }
     }
 

@@ -91,9 +91,9 @@ public record ImageCleaner(
 
         String root = imageDirectory.find(get("/info"));
         boolean full = usedPercent.applyAsInt(root) >= HIGH_PERCENT;
-        if (full && entries.stream().anyMatch(BuildCache::isBuilt)) {
+        if (full && !pulled.readBuildCache().isEmpty()) {
             // The cache comes first, because it keeps the layers of removed images.
-            BuildCache.clear(engine);
+            BuildCache.clear(engine, pulled);
             full = usedPercent.applyAsInt(root) > LOW_PERCENT;
         }
         Instant now = clock.instant();

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,7 @@ public record PulledImages(Path directory, Runnable onAdded) {
     private static final Logger LOG = LoggerFactory.getLogger(PulledImages.class);
     private static final Pattern ID = Pattern.compile("sha256:[0-9a-f]{64}");
     private static final String SERVICES_FILE = "services";
+    private static final String BUILD_CACHE_FILE = "build-cache";
     private static final String CLEANUP_LABEL = "skep.image-cleanup";
 
     record Entry(String id, Set<String> names, Instant lastUsed) {}
@@ -118,5 +120,17 @@ public record PulledImages(Path directory, Runnable onAdded) {
                 .map(service -> service.getKey() + " " + String.join(" ", service.getValue()) + "\n")
                 .collect(Collectors.joining());
         DurableFile.write(directory.resolve(SERVICES_FILE), lines.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the IDs of the records that Skep's builds have added to BuildKit's cache, most recently used first. */
+    Set<String> readBuildCache() throws IOException {
+        Path file = directory.resolve(BUILD_CACHE_FILE);
+        return new LinkedHashSet<>(Files.exists(file) ? Files.readAllLines(file) : List.of());
+    }
+
+    void writeBuildCache(List<String> ids) throws IOException {
+        Files.createDirectories(directory);
+        DurableFile.write(
+                directory.resolve(BUILD_CACHE_FILE), String.join("\n", ids).getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -65,6 +65,7 @@ public record RegistryClient(EngineGateway engine) {
                 .objectNode()
                 .put("username", credentials.user())
                 .put("password", credentials.password())
+                .put("identitytoken", credentials.identityToken())
                 .put("serveraddress", credentials.server());
         try {
             String token = engine.call(client -> engine.raw().post("/auth", request))

@@ -6,6 +6,7 @@ import static org.skep.api.testing.Eventually.eventually;
 import static org.skep.api.testing.Requirement.BUILDX;
 import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ import org.skep.api.runtime.NodeImages;
 import org.skep.api.testing.Requires;
 import org.skep.runtime.docker.LocalEngine;
 import org.skep.runtime.docker.client.EngineClient;
+import org.skep.runtime.docker.client.EngineGateway;
 
 @Requires(RUNNING_ENGINE)
 class EngineImagesTest {
@@ -47,8 +49,7 @@ class EngineImagesTest {
     private final EngineClient client = LocalEngine.client();
     private final List<String> output = new CopyOnWriteArrayList<>();
 
-    /** The limit is high, because the machine's engine can hold a developer's build cache. */
-    private final Map<String, String> nodeLabels = new HashMap<>(Map.of("skep.build-cache", "100t"));
+    private final Map<String, String> nodeLabels = new HashMap<>();
 
     private Optional<Path> buildx = Optional.empty();
     private Map<String, String> contexts = Map.of();
@@ -284,6 +285,24 @@ class EngineImagesTest {
 
         assertThat(images.find(stage)).isEmpty();
         assertThat(images.find(IMAGE)).isPresent();
+    }
+
+    @Test
+    @Requires(BUILDX)
+    void limitsOnlyTheCacheOfItsOwnBuilds(@TempDir Path otherState) throws Exception {
+        useBuildx();
+        String dockerfile = "FROM busybox\nRUN head -c 9999 /dev/urandom >/%s";
+        String other = UUID.randomUUID().toString();
+        String own = UUID.randomUUID().toString();
+        build("", dockerfile.formatted(other));
+
+        createImages(otherState);
+        nodeLabels.put("skep.build-cache", "1k");
+        build("", dockerfile.formatted(own));
+
+        JsonNode usage =
+                new EngineGateway(client, LocalEngine.ADDRESS).raw().get("/system/df?type=build-cache", Map.of());
+        assertThat(usage.path("BuildCache").toString()).contains(other).doesNotContain(own);
     }
 
     @Test

@@ -136,7 +136,7 @@ class ImageCleanerTest {
 
     @Test
     void removesTheBuildCacheFirstOnANodeThatHasBuiltImages() throws Exception {
-        pulled.add(id("1"), "(built)");
+        pulled.writeBuildCache(List.of("abc"));
         pull("1", 30);
         pull("2", 10);
         usedPercent = 84;
