@@ -2,14 +2,17 @@ package org.skep.compose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.api.util.RequestMemory;
 import org.skep.compose.reader.ComposeReader;
 
 /** Tests the messages for invalid files: one line for each problem, with its position. */
@@ -193,5 +196,34 @@ class BadInputTest {
                 .first()
                 .asString()
                 .isEqualTo("tmp: cannot read the file: it is a directory");
+    }
+
+    @Test
+    void portRangesReserveTheirMemory() {
+        InMemoryProject files = InMemoryProject.compose("services: {web: {image: a, ports: ['1-65535:1-65535']}}");
+        AtomicLong reserved = new AtomicLong();
+        try (RequestMemory _ = RequestMemory.bind(reserved::addAndGet)) {
+            files.project();
+        }
+        assertThat(reserved).hasValueGreaterThan(65_535L * 100);
+    }
+
+    @Test
+    void mergesAFileThatHasNoProjectName() {
+        Sources root = new Sources() {
+            @Override
+            public byte[] read(String path, int maxBytes) {
+                return "services: {web: {image: a}}".getBytes(StandardCharsets.UTF_8);
+            }
+
+            @Override
+            public boolean exists(String path) {
+                return path.equals("/compose.yaml");
+            }
+        };
+        ComposeReader.Joined merged = new ComposeReader(root).join(ProjectRequest.of("/", List.of(), Map.of()), true);
+
+        assertThat(merged.problems()).isEmpty();
+        assertThat(merged.tree()).containsOnlyKeys("services");
     }
 }

@@ -45,6 +45,7 @@ import org.skep.protocol.Meta;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
+import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
@@ -275,7 +276,7 @@ public final class StackDeployment {
         return updatedVersion.id();
     }
 
-    /** A file that still has the old content undoes {@code secret update}, for example the replacement of a leaked key. */
+    /** A file can return to old content, and a config's file undoes {@code config update}. */
     private StackChange withRevertWarning(StackChange change) {
         String noun = change.getNoun();
         if (change.getAction() != Action.UPDATE || !new StackObjects.Key(noun, change.getName()).isContent()) {
@@ -300,13 +301,18 @@ public final class StackDeployment {
     private void deployContents(StackSpec spec, Mode mode) {
         Optional<List<ServiceSpec>> restored =
                 Optional.of(spec.getServicesList()).filter(any -> mode == Mode.ROLLBACK);
-        spec.getSecretsList()
-                .forEach(secret -> deployContent(
+        for (SecretSpec secret : spec.getSecretsList()) {
+            if (mode != Mode.ROLLBACK && new RotatedSecrets(members, tx).keep(secret)) {
+                addChange(Action.NONE, "secret", secret.getAnnotations().getName());
+            } else {
+                deployContent(
                         ContentKind.SECRET,
                         secret.getAnnotations(),
                         secret.getData(),
                         secret.getTemplating(),
-                        restored));
+                        restored);
+            }
+        }
         spec.getConfigsList()
                 .forEach(config -> deployContent(
                         ContentKind.CONFIG,
@@ -389,6 +395,7 @@ public final class StackDeployment {
         container.setImage(ImageName.tagged(container.getImage()));
         ServiceSpec versioned =
                 ContentKind.withAllVersions(tagged.build(), (kind, use) -> version(kind, use, existing));
+        ServiceResolver.requireExactNames(versioned, tx);
         ServiceSpec requested = ServiceResolver.resolve(versioned, versioned, tx);
         ServiceSpec resolved = existing.filter(Service::getMigrated)
                 .map(service -> MigratedSpecs.keepEquivalentParts(service.getSpec(), requested, tx))

@@ -1,6 +1,7 @@
 package org.skep.stacks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.control.server.ManagerFixture.assertRefused;
 import static org.skep.control.testing.Users.ANN;
 
@@ -13,6 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.control.Stacks;
 import org.skep.control.server.ManagerFixture;
+import org.skep.control.server.content.ContentKind;
+import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.write.ContentOperations;
 import org.skep.control.server.network.FakeOverlayDriver;
 import org.skep.control.server.network.NetworkOperations;
@@ -32,6 +35,7 @@ import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.PortConfig.PublishMode;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.ReplicatedJob;
+import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -544,6 +548,74 @@ class StackOperationsTest {
         assertThat(describeChanges(history.get(0).getChangesList())).containsExactly("UPDATE shop_conf");
         assertThat(history.get(1).getChangesList()).isEmpty();
         assertThat(history.toString()).doesNotContain("new content");
+    }
+
+    @Test
+    void deployKeepsARotatedSecretUntilItsFileChanges() {
+        SecretSpec.Builder file =
+                SecretSpec.newBuilder().setAnnotations(named("shop_key")).setData(ByteString.copyFromUtf8("leaked"));
+        deploy(shop().toBuilder().addSecrets(file).build());
+        ContentOperations<Secret, SecretSpec> secrets = ContentOperations.secrets(manager.access);
+        secrets.update(UpdateContentRequest.newBuilder()
+                .setId(secrets.get("shop_key").getId())
+                .setAfter(1)
+                .setData(ByteString.copyFromUtf8("rotated"))
+                .build());
+
+        for (String config : List.of("one", "two")) {
+            deploy(shop(config, service("shop_web", spec -> {})).toBuilder()
+                    .addSecrets(file)
+                    .build());
+            assertThat(newestSecret("shop_key")).isEqualTo("rotated");
+        }
+        deploy(shop().toBuilder()
+                .addSecrets(file.setData(ByteString.copyFromUtf8("new")))
+                .build());
+        assertThat(newestSecret("shop_key")).isEqualTo("new");
+    }
+
+    private String newestSecret(String name) {
+        ContentReader<?> secrets = new ContentReader<>(ContentKind.SECRET, manager.store.view());
+        return secrets.newest(secrets.find(name)).data().toStringUtf8();
+    }
+
+    @Test
+    void nameInAFileIsNotThePrefixOfAnId() {
+        deploy(shop());
+        String network = manager.store
+                .view()
+                .networks()
+                .named("shop_default")
+                .orElseThrow()
+                .getId()
+                .substring(0, 9);
+        String config = manager.store
+                .view()
+                .configs()
+                .named("shop_conf")
+                .orElseThrow()
+                .getId()
+                .substring(0, 9);
+
+        assertThatThrownBy(() -> deploy(shop(
+                        "one",
+                        service(
+                                "shop_web",
+                                spec -> spec.getTaskBuilder()
+                                        .clearNetworks()
+                                        .addNetworksBuilder()
+                                        .setTarget(network)))))
+                .hasMessageContainingAll("network", network);
+        assertThatThrownBy(() -> deploy(shop(
+                        "one",
+                        service(
+                                "shop_web",
+                                spec -> spec.getTaskBuilder()
+                                        .getContainerBuilder()
+                                        .clearConfigs()
+                                        .addConfigsBuilder()
+                                        .setConfigName(config)))))
+                .hasMessageContainingAll("config", config);
     }
 
     @Test

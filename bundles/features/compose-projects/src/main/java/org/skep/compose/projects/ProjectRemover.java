@@ -17,6 +17,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.runtime.ContainerLabels;
 import org.skep.command.support.progress.ServiceWaiter;
+import org.skep.command.support.stack.ExactNames;
 import org.skep.command.support.stack.StackChanges;
 import org.skep.command.support.volume.VolumeRemover;
 import org.skep.compose.Declared;
@@ -114,16 +115,19 @@ public record ProjectRemover(ComposeProjects projects, String project, Optional<
                     "secret",
                     named.secrets(),
                     SecretSpec::getAnnotations,
+                    name -> control().secrets().get(name).getSpec(),
                     control().secrets()::remove));
             changes.addAll(removeUnused(
                     "config",
                     named.configs(),
                     ConfigSpec::getAnnotations,
+                    name -> control().configs().get(name).getSpec(),
                     control().configs()::remove));
             changes.addAll(removeUnused(
                     "network",
                     named.networks(),
                     NetworkSpec::getAnnotations,
+                    name -> control().networks().get(name).getSpec(),
                     control().networks()::remove));
         });
         return changes;
@@ -133,12 +137,13 @@ public record ProjectRemover(ComposeProjects projects, String project, Optional<
             String noun,
             Map<String, Declared<S>> declared,
             Function<S, Annotations> annotations,
+            Function<String, S> lookUp,
             Consumer<String> remove) {
         List<StackChange> changes = new ArrayList<>();
         for (Declared<S> object : declared.values()) {
             String name = annotations.apply(object.spec()).getName();
             try {
-                if (!object.external()) {
+                if (!object.external() && ExactNames.exists(name, lookUp.andThen(annotations))) {
                     remove.accept(name);
                     changes.add(removal(noun, name).build());
                 }

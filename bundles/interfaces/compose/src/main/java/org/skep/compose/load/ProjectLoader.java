@@ -51,7 +51,7 @@ public final class ProjectLoader {
 
     /** Loads the project. Problems are added to the collector that was passed to the constructor. */
     public Project load(boolean deploying) {
-        return read(deploying, (draft, mergedDocument) -> draft.read(mergedDocument, problems));
+        return read(deploying, /* needsName= */ true, (draft, mergedDocument) -> draft.read(mergedDocument, problems));
     }
 
     /**
@@ -61,7 +61,9 @@ public final class ProjectLoader {
      */
     public Map<String, Object> merge(boolean interpolate) {
         return read(
-                /* deploying= */ false, (draft, mergedDocument) -> {
+                /* deploying= */ false,
+                /* needsName= */ false,
+                (draft, mergedDocument) -> {
                     Project loaded = draft.read(mergedDocument, problems);
                     YamlNode rebased =
                             new PathRebaser(mergedDocument.position().origin().directory()).rebase(mergedDocument);
@@ -70,7 +72,7 @@ public final class ProjectLoader {
                 });
     }
 
-    private <T> T read(boolean deploying, BiFunction<ProjectDraft, YamlNode, T> resultBuilder) {
+    private <T> T read(boolean deploying, boolean needsName, BiFunction<ProjectDraft, YamlNode, T> resultBuilder) {
         ReferencedFiles referencedFiles = new ReferencedFiles(sources);
         Environment userEnvironment = request.environment()::apply;
         EnvironmentLoader environmentLoader = new EnvironmentLoader(referencedFiles);
@@ -90,11 +92,16 @@ public final class ProjectLoader {
             where.error("no compose.yaml found in this directory or its parents");
         }
         Environment withoutName = environmentLoader.load(initialEnvironment, envFiles, where);
-        String name = resolveName(fileSet, withoutName);
+        String resolvedName = resolveName(fileSet, withoutName);
+        // The merged document does not contain the name, and standard input has no directory to take it from.
+        boolean unnamed = resolvedName.isEmpty() && !needsName;
+        String name = unnamed ? "project" : resolvedName;
         if (!NAME_PATTERN.matcher(name).matches()) {
             where.error(ProblemCollector.quote(name) + " is not a valid project name: use letters, digits, - and _");
         }
-        Environment environment = Environment.of(Map.of(NAME_VARIABLE, name)).withDefaults(withoutName);
+        Environment environment = unnamed
+                ? withoutName
+                : Environment.of(Map.of(NAME_VARIABLE, name)).withDefaults(withoutName);
         Set<String> profiles = request.profiles().isEmpty()
                 ? Set.copyOf(splitList(environment.get(PROFILES_VARIABLE)))
                 : request.profiles();

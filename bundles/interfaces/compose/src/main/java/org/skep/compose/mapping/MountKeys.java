@@ -36,7 +36,9 @@ public final class MountKeys {
                     "create_host_path",
                     ScalarParser.BOOLEAN,
                     (mount, enabled) -> mount.bind().setCreatemountpoint(enabled),
-                    "Create the host directory if it is missing. Default: `true`."),
+                    "Create the host directory if it is missing. Default: `true`. Skep never creates"
+                            + " sockets, devices, or the read-only paths and standard files in system"
+                            + " directories, such as `/etc/timezone`."),
             SchemaKey.of(
                     "recursive",
                     ScalarParser.STRING,

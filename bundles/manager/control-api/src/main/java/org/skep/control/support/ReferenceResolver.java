@@ -24,9 +24,18 @@ public final class ReferenceResolver {
         if (reference.isBlank()) {
             throw SkepException.user("INVALID_ARGUMENT", noun + " name or ID must not be empty", "");
         }
-        Optional<T> exact = table.get(reference)
+        return findExact(reference, table, name)
+                .orElseGet(() -> unique(noun, reference, table.withIdPrefix(reference)));
+    }
+
+    /** Like {@link #resolve}, without the prefix of an ID. */
+    public static <T> T exact(String noun, String reference, Lookup<T> table, Function<T, String> name) {
+        return findExact(reference, table, name).orElseThrow(() -> ControlErrors.notFound(noun, reference));
+    }
+
+    private static <T> Optional<T> findExact(String reference, Lookup<T> table, Function<T, String> name) {
+        return table.get(reference)
                 .or(() -> table.named(reference).filter(o -> name.apply(o).equals(reference)));
-        return exact.orElseGet(() -> unique(noun, reference, table.withIdPrefix(reference)));
     }
 
     public static <T> T unique(String noun, String reference, List<T> matches) {

@@ -9,6 +9,7 @@ import java.util.Locale;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
 import org.skep.api.runtime.TaskMount;
+import org.skep.protocol.BindMounts;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -107,7 +108,7 @@ final class TaskMountMapper {
                 populate,
                 new TaskMount.Binding(
                         recursion(mount.getBindOptions()),
-                        mount.getBindOptions().getCreatemountpoint(),
+                        BindMounts.mayCreate(mount),
                         mount.getConsistency() == Mount.Consistency.DEFAULT
                                 ? ""
                                 : mount.getConsistency().name().toLowerCase(Locale.ROOT)));

@@ -13,6 +13,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ContainerConfig;
 import org.skep.api.runtime.HostAccess;
@@ -211,5 +213,29 @@ class TaskDescriptionMapperTest {
         spec.getPullOptionsBuilder().setRegistryAuth("hidden");
         assertThat(container(spec).registryAuth()).isEqualTo("hidden");
         assertThat(describe(task(spec)).toString()).doesNotContain("hidden");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/etc/timezone, true, false",
+        "/etc/timezone, false, false",
+        "/usr/bin/docker, true, false",
+        "/dev/ttyUSB0, false, false",
+        "/run/podman/podman.sock, false, false",
+        "/etc/letsencrypt, false, true",
+        "/run/app, false, true",
+        "/dev/shm/app, false, true",
+        "/srv/static, true, true"
+    })
+    void createsNoFileOfTheHost(String source, boolean readOnly, boolean created) {
+        ContainerSpec.Builder spec = ContainerSpec.newBuilder();
+        spec.addMountsBuilder()
+                .setSource(source)
+                .setTarget("/x")
+                .setReadonly(readOnly)
+                .getBindOptionsBuilder()
+                .setCreatemountpoint(true);
+
+        assertThat(container(spec).mounts().getFirst().binding().createSource()).isEqualTo(created);
     }
 }

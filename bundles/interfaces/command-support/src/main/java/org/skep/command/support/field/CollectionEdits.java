@@ -17,7 +17,7 @@ final class CollectionEdits {
     /** Appends the elements that are not yet present. */
     static <T> List<T> with(List<T> items, List<T> added) {
         List<T> all = new ArrayList<>(items);
-        added.stream().filter(item -> !all.contains(item)).forEach(all::add);
+        added.stream().filter(new HashSet<>(items)::add).forEach(all::add);
         return all;
     }
 

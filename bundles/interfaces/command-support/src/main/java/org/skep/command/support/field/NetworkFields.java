@@ -1,6 +1,8 @@
 package org.skep.command.support.field;
 
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.command.support.KeyValueLayout;
 import org.skep.command.support.value.HostEntry;
@@ -113,14 +115,16 @@ final class NetworkFields {
                                 draft.task().getNetworksList(), NetworkAttachmentConfig::getTarget, ids));
     }
 
+    private static List<Integer> key(PortConfig port, int published) {
+        return List.of(port.getTargetPort(), port.getProtocolValue(), published);
+    }
+
     /** Removes ports that match on target port and protocol, and also on published port if one is specified. */
     private static List<PortConfig> withoutPorts(List<PortConfig> ports, List<PortConfig> removed) {
+        Set<List<Integer>> keys =
+                removed.stream().map(port -> key(port, port.getPublishedPort())).collect(Collectors.toSet());
         return ports.stream()
-                .filter(port -> removed.stream()
-                        .noneMatch(removal -> removal.getTargetPort() == port.getTargetPort()
-                                && removal.getProtocol() == port.getProtocol()
-                                && (removal.getPublishedPort() == 0
-                                        || removal.getPublishedPort() == port.getPublishedPort())))
+                .filter(port -> !keys.contains(key(port, 0)) && !keys.contains(key(port, port.getPublishedPort())))
                 .toList();
     }
 

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
@@ -47,19 +46,19 @@ public final class ExternalResourceCheck {
                 project.networks(),
                 NetworkSpec::getAnnotations,
                 usedNetworks,
-                name -> control.networks().get(name));
+                name -> control.networks().get(name).getSpec());
         checker.collectMissing(
                 "secret",
                 project.secrets(),
                 SecretSpec::getAnnotations,
                 usedSecrets,
-                name -> control.secrets().get(name));
+                name -> control.secrets().get(name).getSpec());
         checker.collectMissing(
                 "config",
                 project.configs(),
                 ConfigSpec::getAnnotations,
                 usedConfigs,
-                name -> control.configs().get(name));
+                name -> control.configs().get(name).getSpec());
         return checker.missingErrors.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Outcome.Several(List.of(), checker.missingErrors));
@@ -70,27 +69,17 @@ public final class ExternalResourceCheck {
             Map<String, Declared<S>> declared,
             Function<S, Annotations> annotationsOf,
             Set<String> usedNames,
-            Consumer<String> lookUp) {
+            Function<String, S> lookUp) {
         for (Declared<S> object : declared.values()) {
             String name = annotationsOf.apply(object.spec()).getName();
-            if (object.external() && usedNames.contains(name) && !exists(name, lookUp)) {
+            if (object.external()
+                    && usedNames.contains(name)
+                    && !ExactNames.exists(name, lookUp.andThen(annotationsOf))) {
                 missingErrors.add(SkepException.user(
                         ErrorCodes.NOT_FOUND,
                         object.location() + ": the external " + kind + " " + name + " does not exist",
                         "create it with \"" + kind + " create\""));
             }
-        }
-    }
-
-    private static boolean exists(String name, Consumer<String> lookUp) {
-        try {
-            lookUp.accept(name);
-            return true;
-        } catch (SkepException e) {
-            if (!e.code().equals(ErrorCodes.NOT_FOUND)) {
-                throw e;
-            }
-            return false;
         }
     }
 }

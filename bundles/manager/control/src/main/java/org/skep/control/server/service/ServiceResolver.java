@@ -8,7 +8,10 @@ import java.util.Set;
 import org.skep.api.SkepException;
 import org.skep.control.Stacks;
 import org.skep.control.server.authz.StackView;
+import org.skep.control.server.content.ContentKind;
+import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.ContentReferenceResolver;
+import org.skep.control.server.content.StoredContent;
 import org.skep.control.server.network.NetworkAttachmentValidator;
 import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Annotations;
@@ -59,6 +62,26 @@ public final class ServiceResolver {
     }
 
     /**
+     * Fails if a reference would match only as the prefix of an ID. Files name their objects, and a short name is
+     * easily such a prefix.
+     */
+    public static void requireExactNames(ServiceSpec spec, View state) {
+        View view = StackView.visiblePart(state);
+        spec.getTask()
+                .getNetworksList()
+                .forEach(attachment ->
+                        ReferenceResolver.exact("network", attachment.getTarget(), view.networks(), Names::of));
+        for (ContentKind<?> kind : ContentKind.ALL) {
+            kind.references(spec)
+                    .forEach(use -> ReferenceResolver.exact(
+                            kind.noun(),
+                            use.name(),
+                            new ContentReader<>(kind, view).firstVersions(),
+                            StoredContent::name));
+        }
+    }
+
+    /**
      * Checks that no other service publishes the same ports.
      *
      * @param id the service ID; empty for a new service
@@ -66,7 +89,7 @@ public final class ServiceResolver {
     static void check(String id, ServiceSpec before, ServiceSpec spec, View view) {
         checkPorts(id, spec, view);
         List<PortConfig> added = new ArrayList<>(spec.getEndpoint().getPortsList());
-        added.removeAll(before.getEndpoint().getPortsList());
+        added.removeAll(new HashSet<>(before.getEndpoint().getPortsList()));
         if (!added.isEmpty()) {
             checkReservedPorts(spec.getAnnotations(), added, view);
         }
