@@ -28,6 +28,7 @@ import org.skep.daemon.ManagerStart;
 import org.skep.daemon.NodeAddresses;
 import org.skep.daemon.StateCipher;
 import org.skep.protocol.NodeRole;
+import org.skep.protocol.upgrade.PreviousRelease;
 import org.skep.raft.net.HeartbeatProtocol;
 import org.skep.raft.net.RaftChannelFactory;
 import org.skep.store.Consensus;
@@ -84,6 +85,12 @@ public final class RaftComponent {
                     @Override
                     public boolean isAllowed(String nodeId) {
                         return findRefusal(nodeId, store.view()).isEmpty();
+                    }
+
+                    @Override
+                    public boolean mayLead(String nodeId) {
+                        // After an upgrade with all hosts stopped, all stored versions are outdated.
+                        return !isTooOld(nodeId, store.view()) || isTooOld(membership.nodeId(), store.view());
                     }
 
                     @Override
@@ -217,5 +224,12 @@ public final class RaftComponent {
                 current.unregister();
             }
         }
+    }
+
+    private static boolean isTooOld(String nodeId, View view) {
+        return view.nodes()
+                .get(nodeId)
+                .filter(node -> PreviousRelease.isTooOld(node.getDescription()))
+                .isPresent();
     }
 }

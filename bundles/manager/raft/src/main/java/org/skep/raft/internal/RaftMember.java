@@ -25,6 +25,7 @@ import org.skep.daemon.Daemon;
 import org.skep.daemon.ManagerStart;
 import org.skep.daemon.StateCipher;
 import org.skep.raft.core.Raft;
+import org.skep.raft.core.RaftMessage;
 import org.skep.raft.core.ReplicationLimits;
 import org.skep.raft.log.DamagedLogException;
 import org.skep.raft.log.EntryLog;
@@ -56,6 +57,9 @@ final class RaftMember implements Consensus {
     interface Network {
         /** Returns whether a node may take part in Raft, according to the current state. Thread-safe. */
         boolean isAllowed(String nodeId);
+
+        /** Returns whether this manager may vote for a node, according to the current state. Thread-safe. */
+        boolean mayLead(String nodeId);
 
         HeartbeatProtocol peers();
 
@@ -157,7 +161,12 @@ final class RaftMember implements Consensus {
                 protocol,
                 new DriverListener(),
                 System::nanoTime);
-        protocol.setReceiver(newDriver::receive);
+        protocol.setReceiver((from, message) -> {
+            boolean asksForVote = message instanceof RaftMessage.PreVote || message instanceof RaftMessage.RequestVote;
+            if (!asksForVote || network.mayLead(from)) {
+                newDriver.receive(from, message);
+            }
+        });
         network.peers().setListener(new RaftPeerListener(newDriver, network::isAllowed, this::scheduleRefresh));
         channel = network.channel(protocol);
         channel.setName(membership.nodeId());

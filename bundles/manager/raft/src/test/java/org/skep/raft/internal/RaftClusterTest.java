@@ -36,6 +36,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
 import org.skep.api.node.NodeCredentials;
 import org.skep.api.node.NodeIdentity;
@@ -119,6 +121,23 @@ class RaftClusterTest {
             });
         }
         group.barrier();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void managerThatIsTooOldGetsNoVotes(int old) throws Exception {
+        List<TestRaftManager> managers = startThree();
+        group.write("second");
+        for (TestRaftManager manager : managers) {
+            await(
+                    "all writes on " + manager.nodeId,
+                    () -> manager.read("second").isPresent());
+        }
+        swarm.tooOld.add(managers.get(old).nodeId);
+
+        stop(managers.getFirst());
+
+        assertThat(managers.get(3 - old).awaitLeadership().read("second")).isPresent();
     }
 
     /** The write takes longer than the heartbeat timeout, and the heartbeats queue behind it. */

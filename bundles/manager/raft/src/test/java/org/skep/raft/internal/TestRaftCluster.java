@@ -25,6 +25,7 @@ final class TestRaftCluster {
     private final Path directory;
     private final Map<String, Endpoint> managers = new ConcurrentHashMap<>();
     private final Set<String> removedManagers = ConcurrentHashMap.newKeySet();
+    final Set<String> tooOld = ConcurrentHashMap.newKeySet();
     private final Set<Set<String>> separated = ConcurrentHashMap.newKeySet();
     private final Map<String, NodeCredentials> credentials = new ConcurrentHashMap<>();
 

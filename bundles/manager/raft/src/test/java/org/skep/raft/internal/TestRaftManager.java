@@ -76,6 +76,11 @@ final class TestRaftManager implements AutoCloseable {
                     }
 
                     @Override
+                    public boolean mayLead(String peer) {
+                        return !swarm.tooOld.contains(peer);
+                    }
+
+                    @Override
                     public HeartbeatProtocol peers() {
                         return peers;
                     }
