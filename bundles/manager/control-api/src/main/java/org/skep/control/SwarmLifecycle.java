@@ -34,10 +34,11 @@ public interface SwarmLifecycle {
      * Makes this node the only manager of the swarm, using the node's local state. Use this method when the other
      * managers are lost.
      *
+     * @param replace whether a clone of a manager's disk may replace the swarm of the original
      * @return the ID of this node
-     * @throws org.skep.api.SkepException {@code NOT_A_MANAGER}
+     * @throws org.skep.api.SkepException {@code NOT_A_MANAGER} or {@code CLONED_MANAGER}
      */
-    String forceNewCluster(Addresses addresses) throws InterruptedException;
+    String forceNewCluster(Addresses addresses, boolean replace) throws InterruptedException;
 
     /**
      * Restores a swarm from a backup, with this node as its first manager. The services run again, and the workers

@@ -185,7 +185,7 @@ public final class LocalNode implements SwarmLifecycle {
     }
 
     @Override
-    public String forceNewCluster(Addresses requestedAddresses) throws InterruptedException {
+    public String forceNewCluster(Addresses requestedAddresses, boolean replace) throws InterruptedException {
         splitMonitor.requireNoRunningOriginal();
         String nodeId;
         // Pause role changes first: a role change may hold the membership lock while it waits for managers that will
@@ -194,7 +194,7 @@ public final class LocalNode implements SwarmLifecycle {
         try {
             lifecycle.membershipLock().lockInterruptibly();
             try {
-                nodeId = lifecycle.forceNewCluster(requestedAddresses);
+                nodeId = lifecycle.forceNewCluster(requestedAddresses, replace);
             } finally {
                 lifecycle.membershipLock().unlock();
             }

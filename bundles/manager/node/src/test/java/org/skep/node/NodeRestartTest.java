@@ -130,7 +130,7 @@ class NodeRestartTest extends LocalNodeFixture {
         await(SwarmLifecycle.State.LOCKED);
         assertThat(components.events).containsExactly("+membership");
         assertCode("INVALID_UNLOCK_KEY", () -> node.unlock("wrong"));
-        assertCode("LOCKED", () -> node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN));
+        assertCode("LOCKED", () -> node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN, false));
         assertCode("FORCE_REQUIRED", () -> node.leave(false));
         assertThat(node.status().state()).isEqualTo(SwarmLifecycle.State.LOCKED);
         node.unlock(FakeKeys.UNLOCK_KEY);
@@ -259,7 +259,7 @@ class NodeRestartTest extends LocalNodeFixture {
             tx.create(manager("lost"));
         });
 
-        String id = node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN);
+        String id = node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN, false);
 
         assertThat(id).isEqualTo(FakeKeys.JOINED);
         assertThat(components.starts).endsWith(ManagerStart.FORCE_NEW_CLUSTER);
@@ -273,6 +273,25 @@ class NodeRestartTest extends LocalNodeFixture {
         assertThat(managers().all()).containsExactly(new KnownManagers.Manager(id, new Endpoint("10.0.0.1", 2377)));
         assertThat(new StateFiles(directory).read().orElseThrow().start()).isEqualTo(ManagerStart.JOIN);
         await("+skep.leader");
+    }
+
+    @Test
+    void cloneIsForcedOnlyToReplaceItsSwarm() throws Exception {
+        join("manager");
+        components.store.write(tx -> {
+            tx.create(manager(FakeKeys.JOINED));
+            tx.create(manager("production"));
+        });
+        Path machine = directory.resolve("machine");
+        String original = Files.readString(machine);
+        Files.writeString(machine, "another machine");
+
+        assertCode("CLONED_MANAGER", () -> node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN, false));
+        assertThat(components.starts).doesNotContain(ManagerStart.FORCE_NEW_CLUSTER);
+
+        node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN, true);
+        assertThat(components.starts).endsWith(ManagerStart.FORCE_NEW_CLUSTER);
+        assertThat(machine).hasContent(original);
     }
 
     @Test

@@ -117,7 +117,7 @@ class NodeRoleTest extends LocalNodeFixture {
         assertTimeoutPreemptively(TIMEOUT, () -> {
             assertCode("ALREADY_IN_SWARM", () -> node.init(INIT_OPTIONS));
             assertCode("ALREADY_IN_SWARM", () -> node.join(joinOptions("worker")));
-            assertCode("NOT_A_MANAGER", () -> node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN));
+            assertCode("NOT_A_MANAGER", () -> node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN, false));
         });
 
         keys.unblockRenewals();
@@ -134,7 +134,7 @@ class NodeRoleTest extends LocalNodeFixture {
 
         assertTimeoutPreemptively(
                 TIMEOUT,
-                () -> assertCode("NOT_A_MANAGER", () -> node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN)));
+                () -> assertCode("NOT_A_MANAGER", () -> node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN, false)));
 
         assertThat(components.starts).doesNotContain(ManagerStart.FORCE_NEW_CLUSTER);
         keys.unblockRenewals();

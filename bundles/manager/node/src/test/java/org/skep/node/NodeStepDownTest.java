@@ -120,7 +120,7 @@ class NodeStepDownTest extends LocalNodeFixture {
                         .build(),
                 Peer.newBuilder().setNodeId("other").setAddr("10.0.0.8:2377").build());
 
-        assertThatThrownBy(() -> node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN))
+        assertThatThrownBy(() -> node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN, false))
                 .hasMessageContaining("a copy of the running manager at 10.0.0.9:2377");
         assertThat(components.starts).hasSize(1);
     }

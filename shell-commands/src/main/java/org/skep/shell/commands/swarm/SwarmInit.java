@@ -94,6 +94,11 @@ public final class SwarmInit implements ShellCommand, Validatable {
             description = "Recover from a loss of quorum: keep the current state, with this node as the only manager")
     private boolean forceNewCluster;
 
+    @Option(
+            names = "--replace-original",
+            description = "With --force-new-cluster on a clone of a manager's disk: replace the original swarm")
+    private boolean replaceOriginal;
+
     @Mixin
     private IfNotExistsOption ifNotExists = new IfNotExistsOption();
 
@@ -115,6 +120,9 @@ public final class SwarmInit implements ShellCommand, Validatable {
     @Override
     public void validate() {
         clusterFlags.check();
+        if (replaceOriginal && !forceNewCluster) {
+            throw usageError("--replace-original requires --force-new-cluster");
+        }
         if (ifNotExists.isSet() && forceNewCluster) {
             throw usageError("--if-not-exists cannot be combined with --force-new-cluster");
         }
@@ -220,7 +228,7 @@ public final class SwarmInit implements ShellCommand, Validatable {
 
     private String recover(Session session) throws InterruptedException {
         confirmIfOtherManagersRun(session);
-        return swarm.forceNewCluster(addresses.addresses());
+        return swarm.forceNewCluster(addresses.addresses(), replaceOriginal);
     }
 
     /** Scripts get only the warning, because they cannot answer. */

@@ -69,7 +69,7 @@ public final class FakeSwarm implements SwarmLifecycle {
     }
 
     @Override
-    public String forceNewCluster(Addresses addresses) {
+    public String forceNewCluster(Addresses addresses, boolean replace) {
         recovered = addresses;
         return Fakes.NODE;
     }

@@ -31,7 +31,7 @@ final class LockedSwarm implements SwarmLifecycle {
     }
 
     @Override
-    public String forceNewCluster(Addresses addresses) {
+    public String forceNewCluster(Addresses addresses, boolean replace) {
         throw new AssertionError("unexpected call");
     }
 

@@ -2,11 +2,13 @@ package org.skep.node.lifecycle;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.daemon.ManagerStart;
 import org.skep.node.state.AddressConfig;
 import org.skep.node.state.NodeRecord;
 import org.skep.node.state.NodeState;
+import org.skep.store.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +41,24 @@ public final class ForceNewCluster {
         LOG.warn("Forcing a new cluster with this node as the only manager");
         NodeRecord updatedRecord = node.withAddresses(addresses).withStart(ManagerStart.FORCE_NEW_CLUSTER);
         state.write(updatedRecord.withManagers(List.of(updatedRecord.self())));
+    }
+
+    /** A forced manager stops the other managers of its swarm as soon as it reaches them. */
+    void refuseClone(NodeRecord node) {
+        boolean hasOtherManagers = Optional.ofNullable(services.store())
+                .map(Store::view)
+                .map(view -> view.nodes().all().stream()
+                        .anyMatch(other -> ForcedClusterState.isManager(other)
+                                && !other.getId().equals(node.nodeId())))
+                .orElse(true);
+        if (hasOtherManagers && state.isClone()) {
+            throw SkepException.state(
+                    "CLONED_MANAGER",
+                    "cannot force a new cluster: this manager's state comes from another machine, and would replace"
+                            + " the original swarm when the two meet",
+                    "to replace that swarm, add --replace-original; to create a separate swarm, use \"swarm backup\""
+                            + " and \"swarm restore\"");
+        }
     }
 
     public boolean isDone() {

@@ -234,7 +234,7 @@ public final class NodeLifecycle {
      *
      * @return the ID of this node
      */
-    public String forceNewCluster(SwarmLifecycle.Addresses requested) {
+    public String forceNewCluster(SwarmLifecycle.Addresses requested, boolean replace) {
         NodeRecord node = requireMember();
         if (locked) {
             throw SkepException.state(
@@ -248,6 +248,9 @@ public final class NodeLifecycle {
                     ErrorCodes.NOT_A_MANAGER,
                     "this node is a worker: it does not have the state of the swarm",
                     "run the command on a node that was a manager of the swarm");
+        }
+        if (!replace) {
+            forceNewClusterOperation.refuseClone(node);
         }
         // Keep the current addresses if the user specified none (Addresses.CHOSEN).
         AddressConfig config = requested.equals(SwarmLifecycle.Addresses.CHOSEN)

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
+import org.skep.daemon.ManagerStart;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +29,26 @@ public final class NodeState {
             record = files.read().orElse(null);
         } catch (IOException e) {
             markDamaged(e);
+        }
+        if (member().isPresent()) {
+            try {
+                files.machine().createIfMissing();
+            } catch (IOException e) {
+                LOG.warn("Cannot write {}: {}", files.machine().file(), IoReasons.of(e));
+            }
+        }
+    }
+
+    /** Returns whether the state directory is on another machine than when the node joined, or was last forced. */
+    public boolean isClone() {
+        try {
+            return files.machine().namesAnotherMachine();
+        } catch (IOException e) {
+            throw SkepException.resource(
+                    "STATE_UNREADABLE",
+                    "cannot read " + files.machine().file() + ": " + IoReasons.of(e),
+                    "check the permissions of the state directory",
+                    e);
         }
     }
 
@@ -88,6 +109,9 @@ public final class NodeState {
     /** @throws SkepException {@code STATE_UNWRITABLE}, in which case the record is unchanged */
     public synchronized void write(NodeRecord next) {
         try {
+            if (record == null || next.start() == ManagerStart.FORCE_NEW_CLUSTER) {
+                files.machine().write();
+            }
             files.write(next);
             record = next;
         } catch (IOException e) {

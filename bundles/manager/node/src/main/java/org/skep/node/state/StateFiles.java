@@ -38,6 +38,10 @@ public final class StateFiles {
         return new KeptStateFiles(directory);
     }
 
+    MachineFile machine() {
+        return new MachineFile(directory.resolve("machine"));
+    }
+
     /** Returns whether the node has a Raft log. */
     boolean hasLog() {
         return Files.exists(directory.resolve(RAFT_DIR));
@@ -142,6 +146,7 @@ public final class StateFiles {
         DirectoryTree.delete(directory.resolve(LOG_ARCHIVE_DIR));
         Files.deleteIfExists(new AccessFiles(directory).swarmFile());
         keptState().unmark();
+        Files.deleteIfExists(machine().file());
         Files.deleteIfExists(record);
         Files.deleteIfExists(leavingRecordFile);
         DurableFile.syncDirectory(directory);

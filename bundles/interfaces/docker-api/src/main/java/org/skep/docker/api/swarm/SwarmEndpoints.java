@@ -67,7 +67,7 @@ public record SwarmEndpoints(Control control, SwarmLifecycle swarm) {
         SwarmLifecycle.Creation creation = toInitRequest(json, addresses);
         if (forceNewCluster && swarm.membership().state() != SwarmLifecycle.State.INACTIVE) {
             IgnoredFields.log("ForceNewCluster", json, "Availability", "DefaultAddrPool", "DataPathPort");
-            String nodeId = swarm.forceNewCluster(addresses);
+            String nodeId = swarm.forceNewCluster(addresses, /* replace= */ false);
             applySettings(creation.spec());
             call.respond(nodeId);
         } else {
