@@ -27,6 +27,14 @@ class ServicesIT {
     }
 
     @Nested
+    @Order(0)
+    class RouteSafety extends RouteSafetyCases {
+        RouteSafety() {
+            super(ServicesIT.hosts, ServicesIT.swarm);
+        }
+    }
+
+    @Nested
     @Order(1)
     class RouteTraffic extends RouteTrafficCases {
         RouteTraffic() {
