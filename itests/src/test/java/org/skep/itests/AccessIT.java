@@ -52,7 +52,6 @@ class AccessIT {
                     .expectSuccess();
             DASHBOARDS.put(role, DashboardClient.signIn(node, role, key));
         }
-        node.skep("swarm update --restrict-operators").expectSuccess();
         node.skep("service create --quiet --update-monitor 100ms --name host x sleep 600")
                 .expectSuccess();
         node.skep("service create --detach --name idle --constraint node.labels.none==x x sleep 600")

@@ -238,7 +238,6 @@ class GitIT {
         String compose = Files.readString(repository.directory().resolve("compose.yaml"));
         Path key = directory.resolve("ci");
         GitRepository.run(directory, "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "ci", "-f", key.toString());
-        skep("swarm update --restrict-operators");
         skep("user add ci --role operator");
         skep("user key add ci " + key + ".pub");
         try (GitHttpsServer server = new GitHttpsServer(repository, directory)) {

@@ -50,6 +50,8 @@ class RemoteClientIT {
                 "127.0.0.1:" + FreePort.next());
         node.start();
         node.init();
+        // The operator builds images.
+        node.skep("swarm update --restrict-operators=false").expectSuccess();
         addUser("olga", "operator", "ed25519", "");
         addUser("ada", "admin", "rsa", "");
         Files.writeString(home.resolve("config"), """

@@ -31,7 +31,7 @@ class LocalNodeTest extends LocalNodeFixture {
         assertThat(node.status().hostname()).isEqualTo("alpha");
         assertThat(components.events).isEmpty();
         assertCode("NOT_IN_SWARM", () -> node.leave(true));
-        assertCode("NOT_IN_SWARM", () -> node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN));
+        assertCode("NOT_IN_SWARM", () -> node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN, false));
         assertCode("NOT_IN_SWARM", () -> node.unlock("key"));
     }
 
@@ -58,6 +58,7 @@ class LocalNodeTest extends LocalNodeFixture {
                 .returns(List.of(new Endpoint("10.0.0.1", 2377)), SwarmLifecycle.Status::managers)
                 .returns("", SwarmLifecycle.Status::error);
         ClusterSpec spec = cluster().getSpec();
+        assertThat(spec.getRestrictOperators()).isTrue();
         assertThat(spec.getAnnotations().getName()).isEqualTo("default");
         assertThat(spec.getOrchestration().getTaskHistoryRetentionLimit()).isEqualTo(5);
         assertThat(spec.getRaft().getSnapshotInterval()).isEqualTo(77);
@@ -118,7 +119,7 @@ class LocalNodeTest extends LocalNodeFixture {
         assertThat(components.starts).isEmpty();
         assertCode("ALREADY_IN_SWARM", () -> node.join(joinOptions("worker")));
         assertCode("ALREADY_IN_SWARM", () -> node.init(INIT_OPTIONS));
-        assertCode("NOT_A_MANAGER", () -> node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN));
+        assertCode("NOT_A_MANAGER", () -> node.forceNewCluster(SwarmLifecycle.Addresses.CHOSEN, false));
     }
 
     @Test

@@ -60,7 +60,9 @@ public final class ClusterFlags {
             converter = HistoryLimitConverter.class)
     private Long taskHistoryLimit;
 
-    @Option(names = "--restrict-operators", description = "Allow only admins to give tasks access to their hosts")
+    @Option(
+            names = "--restrict-operators",
+            description = "Allow only admins to give tasks access to their hosts (default true)")
     private Boolean restrictOperators;
 
     @Option(

@@ -13,6 +13,7 @@ import org.skep.protocol.Annotations;
 import org.skep.protocol.Certificate;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.ClusterDefaults;
+import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.Driver;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Ids;
@@ -60,7 +61,7 @@ public record InitialClusterState(
     private Cluster cluster() {
         return Cluster.newBuilder()
                 .setId(self.clusterId())
-                .setSpec(ClusterDefaults.fill(initOptions.spec()))
+                .setSpec(spec())
                 .setRootCa(keys.root())
                 .setSubnetSize(initOptions.subnetSize() == 0 ? DEFAULT_SUBNET_SIZE : initOptions.subnetSize())
                 .setVXLANUDPPort(initOptions.dataPathPort() == 0 ? DEFAULT_VXLAN_PORT : initOptions.dataPathPort())
@@ -71,6 +72,14 @@ public record InitialClusterState(
                 .addAllUnlockKeys(UnlockKey.replaced(List.of(), unlockKey))
                 .setIngressGiven(true)
                 .setFeatureLevel(FeatureLevel.KNOWN)
+                .build();
+    }
+
+    /** An existing swarm without the setting has unrestricted operators, so this default is not in ClusterDefaults. */
+    private ClusterSpec spec() {
+        return ClusterSpec.newBuilder()
+                .setRestrictOperators(true)
+                .mergeFrom(ClusterDefaults.fill(initOptions.spec()))
                 .build();
     }
 
