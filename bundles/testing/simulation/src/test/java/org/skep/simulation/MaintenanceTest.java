@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.protocol.NodeSpec;
+import org.skep.protocol.TaskState;
 import org.skep.protocol.UpdateStatus;
 import org.skep.simulation.host.Host;
 import org.skep.simulation.manager.Clients;
@@ -188,8 +189,8 @@ class MaintenanceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"5, 2", "20, 1"})
-    void jobRunsAgainOnlyIfShutdownInterruptedIt(int seconds, int starts) {
+    @CsvSource({"5, FAILED", "20, COMPLETE"})
+    void jobFailsIfShutdownMayHaveInterruptedIt(int seconds, TaskState result) {
         run(
                 "service create -d --no-resolve-image --name job --mode replicated-job --constraint node.hostname==host1 job finite");
         world.time.advance(seconds);
@@ -199,7 +200,10 @@ class MaintenanceTest {
         first.startDaemon();
         world.time.advance(60);
 
-        assertThat(world.log).filteredOn(line -> line.contains("starts: job")).hasSize(starts);
+        assertThat(world.log).filteredOn(line -> line.contains("starts: job")).hasSize(1);
+        assertThat(world.view().tasks().all())
+                .extracting(task -> task.getStatus().getState())
+                .containsExactly(result);
     }
 
     @ParameterizedTest

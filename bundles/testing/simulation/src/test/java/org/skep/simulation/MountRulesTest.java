@@ -40,6 +40,9 @@ class MountRulesTest extends StackFixture {
 
     @Test
     void serviceWithOnlySystemPathsFailsOver() {
+        for (String path : List.of("/var/run/docker.sock", "/etc/localtime")) {
+            world.hosts.forEach(host -> host.write(path, host.open(path).with("system")));
+        }
         start(db("db", "volumes: ['/var/run/docker.sock:/sock', '/etc/localtime:/etc/localtime:ro']"));
 
         first.powerOff(/* orderly= */ false);

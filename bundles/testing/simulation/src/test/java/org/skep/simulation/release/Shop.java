@@ -51,6 +51,8 @@ import org.skep.protocol.control.RollbackStackRequest;
 import org.skep.protocol.control.StackChangeList;
 import org.skep.protocol.control.UpdateContentRequest;
 import org.skep.protocol.control.UpdateServiceRequest;
+import org.skep.protocol.extension.PluginResource;
+import org.skep.protocol.extension.PluginResources;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackChange;
@@ -93,6 +95,9 @@ final class Shop implements AutoCloseable {
         swarm.serviceExtensions.add("releases", canaries);
         swarm.extensions.secrets().plugins().add("ingress", secrets);
         swarm.store.write(tx -> tx.create(IngressNetwork.create()));
+        PluginResource.Builder names = PluginResources.newBuilder("ingress", PluginResources.SETTING, "internal-names");
+        names.getValueBuilder().setText("*.test");
+        swarm.store.write(tx -> tx.create(names.build()));
         setLimitedRole(UserRole.USER_ROLE_OPERATOR);
         swarm.join("host1");
         swarm.join("host2");
