@@ -1,6 +1,5 @@
 package org.skep.agent;
 
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +35,6 @@ import org.skep.agent.support.DriverRegistry;
 import org.skep.agent.upgrade.VersionReconciler;
 import org.skep.api.SkepException;
 import org.skep.api.file.TmpfsLocations;
-import org.skep.api.mount.SystemMounter;
 import org.skep.api.node.Departure;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.NodeCredentials;
@@ -108,10 +106,7 @@ public final class Agent implements Departure, DriverUsageSource, LocalUserListe
                 config, drivers, networks::containers, TmpfsLocations::isAvailable, plugins::state, upgrades::state);
         worker = new Worker(
                 config.stateDir(),
-                new SecretsDirectory(
-                        TmpfsLocations::find,
-                        membership.nodeId(),
-                        Optional.of(new UnswappedMount(new SystemMounter(), Path.of("/proc/self/mountinfo")))),
+                new SecretsDirectory(TmpfsLocations::find, membership.nodeId(), UnswappedMount.ofHost()),
                 membership,
                 drivers,
                 networks,

@@ -6,8 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.skep.api.mount.Mounter;
 import org.skep.api.mount.Origin;
+import org.skep.api.mount.SystemMounter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,6 +18,13 @@ public record UnswappedMount(Mounter mounter, Path mountInfo) {
 
     private static final Logger LOG = LoggerFactory.getLogger(UnswappedMount.class);
     private static final int MOUNT_POINT = 4;
+
+    /** Whoever chooses the tmpfs, such as the sandbox, also deletes its files, and expects no mount there. */
+    public static Optional<UnswappedMount> ofHost() {
+        return System.getenv("SKEPD_TMPFS") == null
+                ? Optional.of(new UnswappedMount(new SystemMounter(), Path.of("/proc/self/mountinfo")))
+                : Optional.empty();
+    }
 
     /** Without the mount, the directory stays on the host's ordinary tmpfs. */
     void mount(Path directory) throws IOException, InterruptedException {
