@@ -60,7 +60,7 @@ class GrowthIT {
             node.init();
             run("bundle install " + READS.write(directory.resolve("reads.jar")));
             // No node has the label, so no proxy listens on this machine.
-            run("plugin set ingress node-label=proxy=true");
+            run("plugin set ingress node-label=proxy=true 'internal-names=*.test'");
             run(
                     "service create --detach --no-resolve-image --name tasks --replicas 0 --update-monitor 100ms busybox sleep 1000");
             run("echo password | secret create password -");

@@ -49,7 +49,7 @@ abstract class RouteSafetyCases extends SharedSwarmCases {
     void oldTaskFinishesItsOpenRequest() {
         eventually("the route responds", () -> request("/").status() == 0);
         TaskContainer old = TaskContainer.of(swarm, "site.1");
-        String id = swarm.awaitRunning("site", 1).iterator().next();
+        String id = old.name().substring("site.1.".length());
         old.run("sh", "-c", SLOW_PAGE).expectSuccess();
         CompletableFuture<Result> slow = CompletableFuture.supplyAsync(() -> request("/cgi-bin/slow"));
         eventually(

@@ -541,7 +541,7 @@ class DockerRuntimeTest {
         task.prepare();
         assertThatThrownBy(task::start)
                 .isInstanceOfSatisfying(
-                        SkepException.class, e -> assertThat(e.code()).isEqualTo(RuntimeDriver.UNAVAILABLE))
+                        SkepException.class, e -> assertThat(e.code()).isEqualTo(RuntimeDriver.UNHEALTHY))
                 .hasMessage("unhealthy container: not yet");
         eventually("the trap is set", () -> log(task).contains("up"));
         client.killContainerCmd(task.status().runtimeId()).withSignal("HUP").exec();
