@@ -13,6 +13,7 @@ import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskPorts;
 import org.skep.protocol.UpdateConfig;
+import org.skep.rules.NetworkConflictCheck;
 
 /** Validates the attachment of a service to a network. */
 public final class NetworkAttachmentValidator {

@@ -24,6 +24,7 @@ import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.NetworkList;
 import org.skep.rpc.ProposedId;
+import org.skep.rules.NetworkConflictCheck;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
 

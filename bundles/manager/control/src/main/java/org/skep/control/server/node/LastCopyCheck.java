@@ -11,6 +11,7 @@ import org.skep.control.Nodes;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
+import org.skep.rules.RoleChangeValidator;
 import org.skep.store.Consensus;
 import org.skep.store.ManagerContent;
 import org.skep.store.View;

@@ -32,6 +32,7 @@ import org.skep.protocol.NodeStatus;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.InterruptionPlan;
 import org.skep.protocol.control.NodeList;
+import org.skep.rules.RoleChangeValidator;
 import org.skep.rules.placement.DrainPlan;
 import org.skep.rules.volume.DrainRules;
 import org.skep.store.Consensus;

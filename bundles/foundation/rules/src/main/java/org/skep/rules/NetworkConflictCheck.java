@@ -1,4 +1,4 @@
-package org.skep.control.server.network;
+package org.skep.rules;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -9,17 +9,14 @@ import org.skep.protocol.IPAMConfig;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
-import org.skep.rules.AttachableNetwork;
-import org.skep.rules.IngressNetworks;
-import org.skep.rules.VxlanIds;
 import org.skep.store.View;
 
 /** Validates a new network against the other networks and the nodes of the swarm. */
-final class NetworkConflictCheck {
+public final class NetworkConflictCheck {
 
     private NetworkConflictCheck() {}
 
-    static void check(Network requested, View view) {
+    public static void check(Network requested, View view) {
         if (requested.getSpec().getIngress()) {
             IngressNetworks.find(view).ifPresent(present -> {
                 throw SkepException.state(
@@ -43,7 +40,7 @@ final class NetworkConflictCheck {
      * {@code network create} makes this check, because stacks often declare networks as attachable without attaching
      * containers.
      */
-    static void checkAttachableCapacity(Network requested, View view) {
+    public static void checkAttachableCapacity(Network requested, View view) {
         if (!requested.getSpansSwarm() || !requested.getSpec().getAttachable()) {
             return;
         }
@@ -90,7 +87,7 @@ final class NetworkConflictCheck {
         }
     }
 
-    static List<String> subnets(Network network) {
+    public static List<String> subnets(Network network) {
         return Stream.of(network.getSpec().getIpam(), network.getIpam())
                 .flatMap(ipam -> ipam.getConfigsList().stream().map(IPAMConfig::getSubnet))
                 .distinct()

@@ -1,4 +1,4 @@
-package org.skep.control.server.node;
+package org.skep.rules;
 
 import java.util.Optional;
 import org.skep.api.ErrorCodes;
@@ -17,9 +17,9 @@ import org.skep.store.View;
  *
  * @param status the leader's Raft status; empty if Raft is not running
  */
-record RoleChangeValidator(View view, Optional<Consensus.Status> status) {
+public record RoleChangeValidator(View view, Optional<Consensus.Status> status) {
 
-    void check(Node node, NodeRole desired) {
+    public void check(Node node, NodeRole desired) {
         if (desired == node.getSpec().getDesiredRole()) {
             return;
         }
@@ -96,7 +96,7 @@ record RoleChangeValidator(View view, Optional<Consensus.Status> status) {
         }
     }
 
-    static boolean staysManager(Node node) {
+    public static boolean staysManager(Node node) {
         return node.getSpec().getDesiredRole() == NodeRole.NODE_ROLE_MANAGER;
     }
 }
