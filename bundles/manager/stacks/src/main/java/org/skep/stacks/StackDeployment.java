@@ -45,7 +45,6 @@ import org.skep.protocol.Meta;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
-import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
@@ -276,7 +275,7 @@ public final class StackDeployment {
         return updatedVersion.id();
     }
 
-    /** A file can return to old content, and a config's file undoes {@code config update}. */
+    /** A file that still has the old content undoes {@code secret update}, for example the replacement of a leaked key. */
     private StackChange withRevertWarning(StackChange change) {
         String noun = change.getNoun();
         if (change.getAction() != Action.UPDATE || !new StackObjects.Key(noun, change.getName()).isContent()) {
@@ -301,18 +300,13 @@ public final class StackDeployment {
     private void deployContents(StackSpec spec, Mode mode) {
         Optional<List<ServiceSpec>> restored =
                 Optional.of(spec.getServicesList()).filter(any -> mode == Mode.ROLLBACK);
-        for (SecretSpec secret : spec.getSecretsList()) {
-            if (mode != Mode.ROLLBACK && new RotatedSecrets(members, tx).keep(secret)) {
-                addChange(Action.NONE, "secret", secret.getAnnotations().getName());
-            } else {
-                deployContent(
+        spec.getSecretsList()
+                .forEach(secret -> deployContent(
                         ContentKind.SECRET,
                         secret.getAnnotations(),
                         secret.getData(),
                         secret.getTemplating(),
-                        restored);
-            }
-        }
+                        restored));
         spec.getConfigsList()
                 .forEach(config -> deployContent(
                         ContentKind.CONFIG,

@@ -14,8 +14,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.control.Stacks;
 import org.skep.control.server.ManagerFixture;
-import org.skep.control.server.content.ContentKind;
-import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.write.ContentOperations;
 import org.skep.control.server.network.FakeOverlayDriver;
 import org.skep.control.server.network.NetworkOperations;
@@ -35,7 +33,6 @@ import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.PortConfig.PublishMode;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.ReplicatedJob;
-import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -548,35 +545,6 @@ class StackOperationsTest {
         assertThat(describeChanges(history.get(0).getChangesList())).containsExactly("UPDATE shop_conf");
         assertThat(history.get(1).getChangesList()).isEmpty();
         assertThat(history.toString()).doesNotContain("new content");
-    }
-
-    @Test
-    void deployKeepsARotatedSecretUntilItsFileChanges() {
-        SecretSpec.Builder file =
-                SecretSpec.newBuilder().setAnnotations(named("shop_key")).setData(ByteString.copyFromUtf8("leaked"));
-        deploy(shop().toBuilder().addSecrets(file).build());
-        ContentOperations<Secret, SecretSpec> secrets = ContentOperations.secrets(manager.access);
-        secrets.update(UpdateContentRequest.newBuilder()
-                .setId(secrets.get("shop_key").getId())
-                .setAfter(1)
-                .setData(ByteString.copyFromUtf8("rotated"))
-                .build());
-
-        for (String config : List.of("one", "two")) {
-            deploy(shop(config, service("shop_web", spec -> {})).toBuilder()
-                    .addSecrets(file)
-                    .build());
-            assertThat(newestSecret("shop_key")).isEqualTo("rotated");
-        }
-        deploy(shop().toBuilder()
-                .addSecrets(file.setData(ByteString.copyFromUtf8("new")))
-                .build());
-        assertThat(newestSecret("shop_key")).isEqualTo("new");
-    }
-
-    private String newestSecret(String name) {
-        ContentReader<?> secrets = new ContentReader<>(ContentKind.SECRET, manager.store.view());
-        return secrets.newest(secrets.find(name)).data().toStringUtf8();
     }
 
     @Test

@@ -39,7 +39,8 @@ class RandomRunTest {
                     "(Create|Update|Remove)BackupTarget|(Verify|Cancel)VolumeBackup|(Job|Inspection)Controller|x-skep.backup.(before|verify|exclude|timeout|max-pause|keep.*ly)",
                     "the feature requires restic, or a backup that takes time"),
             Map.entry(
-                    "AcmeController|x-skep.image.*|x-skep.update.(canary-weight|max-error-rate)",
+                    "AcmeController|x-skep.image.*|x-skep.update.(canary-weight|max-error-rate)"
+                            + "|Drain(Controller|Option)|x-skep.request-grace-period",
                     "the feature requires a CA, a registry or traffic"),
             Map.entry(
                     "(Create|Update|Change|Remove|Purge|Enable)Plugins?|SetPluginSettings|CommitPluginTransaction|BeginUpgrade",
