@@ -13,6 +13,7 @@ import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.TaskStatus;
 
 class FailureReportTest {
 
@@ -27,9 +28,10 @@ class FailureReportTest {
         control.nodes.add(down.build());
         Service web = Fakes.service("web", 1);
         String error = "no suitable node (1 node not available for new tasks)";
-        Task pending = Fakes.failed(Fakes.task(web, 1, 1, TaskState.PENDING), error);
+        Task.Builder pending = Fakes.failed(Fakes.task(web, 1, 1, TaskState.PENDING), error).toBuilder();
+        pending.getStatusBuilder().setReason(TaskStatus.Reason.NODES_UNAVAILABLE);
         DeploymentTracker tracker = new DeploymentTracker(DeploymentTracker.Options.DEFAULT);
-        tracker.observe(Goal.CHANGED, Fakes.serviceStatus(Fakes.NOW, web, pending), Fakes.NOW);
+        tracker.observe(Goal.CHANGED, Fakes.serviceStatus(Fakes.NOW, web, pending.build()), Fakes.NOW);
 
         new FailureReport(control, session).print(tracker.status(Fakes.NOW));
 

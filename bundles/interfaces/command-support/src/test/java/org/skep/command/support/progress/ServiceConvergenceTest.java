@@ -227,6 +227,7 @@ class ServiceConvergenceTest {
         Service paused = web.toBuilder()
                 .setUpdateStatus(UpdateStatus.newBuilder()
                         .setState(UpdateStatus.UpdateState.PAUSED)
+                        .setFailedTaskId(failed.getId())
                         .setMessage(message))
                 .build();
         then(paused, task(1, TaskState.RUNNING), failed).failsWith(message + ": task: non-zero exit (7)");

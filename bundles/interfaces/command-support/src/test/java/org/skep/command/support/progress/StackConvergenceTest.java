@@ -24,6 +24,7 @@ import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.ServiceDependency.Condition;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.TaskStatus;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 
@@ -167,6 +168,7 @@ class StackConvergenceTest {
         Task.Builder task =
                 Fakes.failed(Fakes.task(service.build(), 1, 1, TaskState.STARTING), "unhealthy container: no")
                         .toBuilder();
+        task.getStatusBuilder().setReason(TaskStatus.Reason.UNHEALTHY);
         task.getStatusBuilder().getContainerBuilder().setContainerId("c1");
         setStatus(service.build(), from, task.build());
     }
