@@ -37,6 +37,7 @@ import org.skep.protocol.ServiceDependency.Condition;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.protocol.control.ContentUpdate;
@@ -342,10 +343,12 @@ public abstract class ExitStatusTable {
         }
         boolean oneOff = command == Command.COMPOSE_RUN && subject == Subject.SERVICE;
         // A one-off command has no health check.
-        return List.of(
-                elapsed() < 90
-                        ? task(service, 0, TaskState.STARTING, 0, "")
-                        : task(service, 0, oneOff ? TaskState.RUNNING : TaskState.STARTING, 90, behavior.error));
+        if (elapsed() < 90) {
+            return List.of(task(service, 0, TaskState.STARTING, 0, ""));
+        }
+        Task.Builder task = task(service, 0, oneOff ? TaskState.RUNNING : TaskState.STARTING, 90, behavior.error);
+        task.getStatusBuilder().setReason(oneOff ? TaskStatus.Reason.REASON_NONE : TaskStatus.Reason.UNHEALTHY);
+        return List.of(task);
     }
 
     /** Tasks that each fail after some seconds, and are replaced after the restart delay if the policy allows. */
