@@ -313,7 +313,7 @@ public final class SessionRegistry implements Reconciler {
 
     /** The leader's own node sends no heartbeats, and is in contact for as long as its session is open. */
     private Duration silence(NodeSession session) {
-        // Read the clock anew: a heartbeat received since a check began would look like a clock jump.
+        // Read the clock again: a heartbeat received since a check began would look like a clock jump.
         return session.peer().local() ? Duration.ZERO : liveness.elapsedSince(session.lastContact(), timers.now());
     }
 

@@ -19,7 +19,7 @@ public record UnswappedMount(Mounter mounter, Path mountInfo) {
     private static final Logger LOG = LoggerFactory.getLogger(UnswappedMount.class);
     private static final int MOUNT_POINT = 4;
 
-    /** Whoever chooses the tmpfs, such as the sandbox, also deletes its files, and expects no mount there. */
+    /** The sandbox sets SKEPD_TMPFS and deletes that directory, which a mount would prevent. */
     public static Optional<UnswappedMount> ofHost() {
         return System.getenv("SKEPD_TMPFS") == null
                 ? Optional.of(new UnswappedMount(new SystemMounter(), Path.of("/proc/self/mountinfo")))
