@@ -1,5 +1,6 @@
 package org.skep.protocol;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.skep.api.util.Sha256;
 
 /** Reads and changes the progress of a service's pre-start steps ({@code pre_start} in a Compose file). */
@@ -17,6 +19,22 @@ public final class PreStartSteps {
 
     /** Generous, because stopping a migration can do more harm than waiting for it. */
     private static final Duration DEFAULT_TIMEOUT = Duration.ofHours(1);
+
+    /** The other fields of a container have their own field in the step, or refer to objects that the service must keep in use. */
+    public static final List<FieldDescriptor> OVERRIDABLE_FIELDS = ContainerSpec.getDescriptor().getFields().stream()
+            .filter(field -> !Set.of(
+                            "image",
+                            "args",
+                            "env",
+                            "user",
+                            "dir",
+                            "labels",
+                            "healthcheck",
+                            "pull_options",
+                            "secrets",
+                            "configs")
+                    .contains(field.getName()))
+            .toList();
 
     private PreStartSteps() {}
 

@@ -123,6 +123,25 @@ public final class VolumeLocations {
                 .findFirst();
     }
 
+    /** Assigns a location to a node and its host. */
+    public static VolumeLocation.Builder on(Node node, VolumeLocation.Builder location) {
+        return location.setNodeId(node.getId())
+                .setHostname(node.getDescription().getHostname())
+                .setHostId(node.getDescription().getHostId());
+    }
+
+    /** Returns whether the node is on the location's host. A record from before version 0.8.0 has only the host's name. */
+    public static boolean isOnHostOf(VolumeLocation location, Node node) {
+        return isHost(node, location.getHostId(), location.getHostname());
+    }
+
+    public static boolean isHost(Node node, String hostId, String hostname) {
+        NodeDescription host = node.getDescription();
+        return hostId.isEmpty()
+                ? host.getHostname().equalsIgnoreCase(hostname)
+                : host.getHostId().equals(hostId);
+    }
+
     public static boolean isCurrentOn(Volume volume, String nodeId) {
         return find(volume, nodeId)
                 .filter(location -> location.getState() == VolumeLocation.State.CURRENT)
@@ -157,9 +176,7 @@ public final class VolumeLocations {
     public static Volume with(Volume volume, Node node, VolumeLocation.State state) {
         return with(
                 volume,
-                find(volume, node.getId()).orElse(VolumeLocation.getDefaultInstance()).toBuilder()
-                        .setNodeId(node.getId())
-                        .setHostname(node.getDescription().getHostname())
+                on(node, find(volume, node.getId()).orElse(VolumeLocation.getDefaultInstance()).toBuilder())
                         .setState(state)
                         .build());
     }
@@ -247,9 +264,7 @@ public final class VolumeLocations {
     }
 
     public static VolumeLocation location(Node node, VolumeLocation.State state, VolumeData data) {
-        return VolumeLocation.newBuilder()
-                .setNodeId(node.getId())
-                .setHostname(node.getDescription().getHostname())
+        return on(node, VolumeLocation.newBuilder())
                 .setState(state)
                 .setData(data)
                 .build();
