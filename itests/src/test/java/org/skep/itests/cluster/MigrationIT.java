@@ -6,6 +6,7 @@ import static org.skep.itests.cluster.support.MigratingStack.docker;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -34,12 +35,15 @@ class MigrationIT {
                     "info names the command",
                     () -> manager.skep("info").expectSuccess().contains("swarm migrate"));
             stack.assertWorking();
+            completeWork();
+
             prepareWithoutStoppingTasks(stack);
             refusesToLoseTheVolumeOfAnImage(stack);
 
             move(stack, "--force");
             assertIngressWorks();
 
+            assertWorkStaysCompleted();
             move(stack, "--rollback --force");
             assertThat(manager.skep("service ls -q").expectSuccess()).isBlank();
 
@@ -60,6 +64,38 @@ class MigrationIT {
             }
             assertThat(manager.skep("info").expectSuccess()).doesNotContain("swarm migrate");
         }
+    }
+
+    /** A job and a service without restarts, which each add a line to a file. */
+    private void completeWork() throws IOException {
+        Files.writeString(manager.home().resolve("work.yaml"), """
+                x-work: &work
+                  image: busybox:latest
+                  command: sh -c 'echo ran >>/host/runs'
+                  volumes: ["%s:/host"]
+                services:
+                  job:
+                    <<: *work
+                    depends_on: [once]
+                    deploy: {mode: replicated-job, placement: {constraints: [node.role==manager]}}
+                  once:
+                    <<: *work
+                    deploy: {restart_policy: {condition: none}, placement: {constraints: [node.role==manager]}}
+                """.formatted(manager.home()));
+        docker(manager, "stack", "deploy", "--resolve-image", "never", "-c", manager.home() + "/work.yaml", "work");
+        eventually(
+                "the work has completed",
+                () -> docker(manager, "stack", "ps", "--format", "{{.CurrentState}}", "work")
+                                .lines()
+                                .filter(state -> state.startsWith("Complete"))
+                                .count()
+                        == 2);
+    }
+
+    private void assertWorkStaysCompleted() {
+        manager.skep("stack deploy --resolve-image never -c " + manager.home() + "/work.yaml work")
+                .expectSuccess();
+        assertThat(manager.home().resolve("runs")).hasContent("ran\nran");
     }
 
     private void prepareWithoutStoppingTasks(MigratingStack stack) {

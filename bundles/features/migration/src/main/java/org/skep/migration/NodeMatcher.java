@@ -76,6 +76,12 @@ record NodeMatcher(Control control, SwarmModeState source, int port, Findings fi
         if (encrypted && node.getDescription().getNetworking().getPublicKey().isEmpty()) {
             findings.refuse(subject + " cannot use encrypted networks, because it lacks WireGuard", hint);
         }
+        if (node.getDescription().getNetworking().getPublicKey().isEmpty()
+                && control.clusters().get().getSpec().getEncryptIngress()) {
+            findings.refuse(
+                    subject + " cannot use the encrypted ingress network, because it lacks WireGuard",
+                    "install wireguard-tools there and restart skepd, or run \"swarm update --encrypt-ingress=false\"");
+        }
         if (!source.contentIds().isEmpty() && !node.getDescription().getGivesFiles()) {
             findings.refuse(subject + " cannot provide secrets and configs to tasks, because it has no tmpfs", hint);
         }

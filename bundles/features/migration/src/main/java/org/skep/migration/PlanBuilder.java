@@ -48,6 +48,14 @@ record PlanBuilder(SwarmModeState source, Findings findings) {
                 objects.addServices(spec);
             });
         }
+        for (SwarmModeService service : source.services()) {
+            if (service.hasCompleted()) {
+                findings.attempt("service " + service.name(), () -> {
+                    objects.addServices(converter.convert(service));
+                    addCompletedTasks(objects, service, nodes);
+                });
+            }
+        }
         for (SwarmModeNode node : source.nodes()) {
             if (nodes.containsKey(node.id())) {
                 objects.addNodes(MigratedNode.newBuilder()
@@ -64,6 +72,18 @@ record PlanBuilder(SwarmModeState source, Findings findings) {
                 objects.addAllVolumes(volumes.volumes())
                         .addAllTasks(volumes.tasks())
                         .build());
+    }
+
+    private static void addCompletedTasks(
+            MigrationObjects.Builder objects, SwarmModeService service, Map<String, Node> nodes) {
+        long slot = 0;
+        for (SwarmModeTask task : service.lastTasks()) {
+            objects.addCompletedTasksBuilder()
+                    .setService(service.name())
+                    .setSlot(service.isGlobal() ? 0 : ++slot)
+                    .setNodeId(nodes.getOrDefault(task.nodeId(), Node.getDefaultInstance())
+                            .getId());
+        }
     }
 
     /** Skep's nodes have their own roles, host names and engine labels, which may differ from swarm mode's. */

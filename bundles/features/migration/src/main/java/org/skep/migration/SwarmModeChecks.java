@@ -91,9 +91,9 @@ record SwarmModeChecks(SwarmModeState source, Findings findings) {
             findings.warn(subject + " was parked by an earlier migration, and is left out");
         } else if (service.isJob() && service.hasActiveTasks()) {
             findings.refuse("job " + service.name() + " is running", "wait until the job has ended");
-        } else if (service.isLeftOut()) {
-            findings.warn(subject + " has ended, and is left out so that it does not run again");
-        } else {
+        } else if (service.isLeftOut() && !service.hasCompleted()) {
+            findings.warn(subject + " has ended without completing, and is left out; a deploy runs it again");
+        } else if (!service.isLeftOut()) {
             checkUpdate(service, subject);
             list(service.spec(), "TaskTemplate.ContainerSpec.Mounts")
                     .forEach(mount -> checkMount(service, subject, mount));

@@ -7,6 +7,7 @@ import static org.skep.migration.EngineJson.number;
 import static org.skep.migration.EngineJson.text;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -46,7 +47,29 @@ record SwarmModeService(JsonValue json) {
         return tasks().stream().anyMatch(SwarmModeTask::isActive);
     }
 
-    /** Whether the service is not migrated, because creating the service in Skep would repeat finished work. */
+    /** Whether all work of a job, or of a service that is not restarted, has succeeded. */
+    boolean hasCompleted() {
+        long slots = Math.max(replicas(), number(json, "Spec.Mode.ReplicatedJob.TotalCompletions"));
+        return isLeftOut()
+                && !isParked(spec())
+                && !hasActiveTasks()
+                && lastTasks().size() >= Math.max(1, slots)
+                && lastTasks().stream().allMatch(task -> task.state().equals("complete"));
+    }
+
+    /** Returns the newest task of each slot, or of each node for a global mode. */
+    List<SwarmModeTask> lastTasks() {
+        Map<String, SwarmModeTask> last = new LinkedHashMap<>();
+        tasks().forEach(task -> last.put(isGlobal() ? task.nodeId() : Long.toString(task.slot()), task));
+        return List.copyOf(last.values());
+    }
+
+    boolean isGlobal() {
+        return json.at("Spec.Mode.Global").isPresent()
+                || json.at("Spec.Mode.GlobalJob").isPresent();
+    }
+
+    /** Whether Skep must not start the service, because that would repeat finished work. */
     boolean isLeftOut() {
         boolean mayEnd = restartCondition().equals("none") || restartCondition().equals("on-failure");
         boolean scaledToZero = isReplicated() && replicas() == 0;

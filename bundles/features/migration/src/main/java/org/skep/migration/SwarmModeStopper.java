@@ -20,6 +20,11 @@ record SwarmModeStopper(MigrationContext context) {
      * the next node, without its data. The drain also keeps a later {@code docker stack deploy} from starting tasks.
      */
     void stopTasks() throws InterruptedException {
+        for (SwarmModeService service : context.plan().source().migratedServices()) {
+            if (service.isGlobal() && service.networkIds().size() > 1) {
+                stopAlone(service);
+            }
+        }
         context.setAvailability(node -> "drain");
         park(context.plan().source().servicesToPark());
         NodeEngines engines = context.engines(context.plan());
@@ -31,6 +36,26 @@ record SwarmModeStopper(MigrationContext context) {
                     .forEach(container -> pending.add(container.describe() + " still runs"));
             return pending;
         });
+    }
+
+    /**
+     * If two stopping tasks remove the same network at once, the engine skips the other networks of one task, and its API
+     * cannot remove them. The engine tries again when a task is deleted, but the tasks of a global service stay.
+     */
+    private void stopAlone(SwarmModeService service) throws InterruptedException {
+        park(List.of(service));
+        context.poller()
+                .await(
+                        "stop service " + service.name(),
+                        Poller.TASK_TIMEOUT,
+                        () -> !exists(service)
+                                        || context.swarmMode().tasks(service.name()).stream()
+                                                .allMatch(task -> task.hasStopped()
+                                                        || !context.plan()
+                                                                .source()
+                                                                .isActive(task.nodeId()))
+                                ? List.of()
+                                : List.of("its tasks have not stopped"));
     }
 
     /** Parks the services, and waits until only jobs have active tasks. Containers may still be stopping. */

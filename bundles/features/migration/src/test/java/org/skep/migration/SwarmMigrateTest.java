@@ -253,7 +253,10 @@ class SwarmMigrateTest {
         fixture.swarmMode.completeTasks("shop_schema");
 
         fixture.run("--force");
-        assertThat(fixture.leader.created.getServicesList()).hasSize(2);
+        assertThat(fixture.leader.created.getServicesList()).hasSize(3);
+        assertThat(fixture.leader.created.getCompletedTasksList())
+                .extracting(task -> task.getService())
+                .containsExactly("shop_schema");
         fixture.run("--rollback", "--force");
 
         assertThat(Json.compact(fixture.swarmMode.services.get("shop_schema")))

@@ -163,6 +163,7 @@ final class MigrationWriter {
             attempt("service", spec.getAnnotations().getName(), () -> createService(tx, spec));
         }
         new MigratedSources(tx).record(objects.getTasksList());
+        objects.getCompletedTasksList().forEach(new CompletedWork(tx)::record);
         for (String stack : stacks(objects.getServicesList().stream())) {
             attempt("stack", stack, () -> recordRevision(tx, stack));
         }

@@ -256,7 +256,8 @@ final class ServiceExplainer {
 
     private Optional<String> describeMissingReplicas() {
         if (ProgramHistory.isSkipped(service)) {
-            return Optional.of("a rollback has not repeated the job, because this revision had completed");
+            return Optional.of(
+                    "the job has not run again, because this revision had completed before a rollback or a migration");
         }
         if (ProgramHistory.isOutdated(service)) {
             return Optional.of("only an earlier version of the job has run");
