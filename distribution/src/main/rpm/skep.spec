@@ -18,8 +18,7 @@ BuildArch: noarch
 AutoReqProv: no
 Requires: jre-25-headless
 Requires: /usr/bin/perl, tar, gzip
-Recommends: iproute, nftables, iptables, conntrack-tools, kmod, rsync, restic, haproxy >= 2.6
-Suggests: wireguard-tools
+Recommends: iproute, nftables, iptables, conntrack-tools, kmod, rsync, restic, haproxy >= 2.6, wireguard-tools
 
 %description
 Docker's swarm mode, rebuilt on the JVM: services, stacks, networks, secrets and

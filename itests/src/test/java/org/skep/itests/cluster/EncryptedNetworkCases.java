@@ -110,6 +110,10 @@ abstract class EncryptedNetworkCases extends SharedSwarmCases {
                 + " --route site.test:80,tls=off --publish 8080:80 web:v1");
         Set<String> tasks = swarm.awaitRunning("site", 1);
         execInTask("site.1", "head -c 3000000 /dev/zero >/www/large").expectSuccess();
+        assertThat(captureRoute()).as("a new swarm").matches("text 0, 4789/udp 0, 4790/udp [1-9]\\d*");
+        swarm.skep("swarm update --encrypt-ingress=false");
+        SwarmFixture.eventually(
+                "the route is unencrypted", () -> !captureRoute().startsWith("text 0"));
         assertThat(captureRoute()).matches("text [1-9]\\d*, 4789/udp [1-9]\\d*, 4790/udp \\d+");
         CompletableFuture<Result> download =
                 CompletableFuture.supplyAsync(() -> curl(":8080/large", "--limit-rate", "300k", "-o/dev/null"));
@@ -125,10 +129,6 @@ abstract class EncryptedNetworkCases extends SharedSwarmCases {
         curl(":8080/large", largeHeader, "-o/dev/null").expectSuccess();
 
         assertThat(countFragments()).isEqualTo(fragments);
-
-        swarm.skep("swarm update --encrypt-ingress=false");
-        SwarmFixture.eventually(
-                "the route is unencrypted", () -> !captureRoute().startsWith("text 0"));
         assertThat(swarm.runningTasks("site")).isEqualTo(tasks);
         swarm.skep("service rm site");
     }

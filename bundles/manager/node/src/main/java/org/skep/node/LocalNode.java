@@ -13,6 +13,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.network.HostNetworking;
 import org.skep.api.node.Departure;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.runtime.NodeRuntime;
@@ -73,6 +74,9 @@ public final class LocalNode implements SwarmLifecycle {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     volatile List<Departure> leaveHooks = List.of();
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    volatile List<HostNetworking> networking = List.of();
 
     @Activate
     public LocalNode(BundleContext context, @Reference NodeConfig config, @Reference NodeKeys keys) {
@@ -171,7 +175,23 @@ public final class LocalNode implements SwarmLifecycle {
 
     @Override
     public String init(Creation initOptions) throws InterruptedException {
-        return joiner.init(initOptions);
+        return joiner.init(withDefaultEncryption(initOptions));
+    }
+
+    /** The first host decides. A later host that cannot encrypt does not change the setting. */
+    private Creation withDefaultEncryption(Creation options) throws InterruptedException {
+        for (HostNetworking host : networking) {
+            if (!options.spec().hasEncryptIngress() && host.canEncrypt()) {
+                return new Creation(
+                        options.addresses(),
+                        options.availability(),
+                        options.spec().toBuilder().setEncryptIngress(true).build(),
+                        options.addressPools(),
+                        options.subnetSize(),
+                        options.dataPathPort());
+            }
+        }
+        return options;
     }
 
     @Override

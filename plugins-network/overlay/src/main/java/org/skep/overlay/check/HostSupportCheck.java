@@ -9,6 +9,7 @@ import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +32,7 @@ import org.skep.api.runtime.PublishedPort;
 import org.skep.api.util.Threads;
 import org.skep.overlay.host.HostSystem;
 import org.skep.overlay.host.LinuxHostSystem;
+import org.skep.overlay.wireguard.WireGuard;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -253,6 +255,21 @@ public final class HostSupportCheck implements HostNetworking {
     @Override
     public List<PublishedPort> portsTaken() {
         return conflictingPorts;
+    }
+
+    @Override
+    public boolean canEncrypt() throws InterruptedException {
+        try {
+            // The first check may still be running on that thread.
+            return thread.submit(() -> hasCondition() && WireGuard.isSupported(host))
+                    .get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e.getCause());
+        }
+    }
+
+    private synchronized boolean hasCondition() {
+        return registration != null;
     }
 
     private void cancelRecheck() {

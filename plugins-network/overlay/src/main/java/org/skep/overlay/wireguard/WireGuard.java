@@ -67,7 +67,7 @@ public final class WireGuard {
 
     /** Detects WireGuard support. An interface that exists from before a daemon restart keeps its key. */
     public void detect() throws InterruptedException {
-        unavailableReason = findMissingRequirement();
+        unavailableReason = findMissingRequirement(TEST_INTERFACE);
         if (!isAvailable()) {
             return;
         }
@@ -83,13 +83,18 @@ public final class WireGuard {
         }
     }
 
-    private String findMissingRequirement() throws InterruptedException {
+    /** Returns whether the host can encrypt. Has its own test interface, so that it can run beside {@link #detect}. */
+    public static boolean isSupported(HostSystem host) throws InterruptedException {
+        return new WireGuard(host, _ -> {}).findMissingRequirement("skepwginit").isEmpty();
+    }
+
+    private String findMissingRequirement(String testInterface) throws InterruptedException {
         if (host.findProgram("wg").isEmpty()) {
             return "wg is missing (package wireguard-tools)";
         }
         try {
             host.run(
-                    "link add " + TEST_INTERFACE + " type wireguard\nlink del " + TEST_INTERFACE + "\n",
+                    "link add " + testInterface + " type wireguard\nlink del " + testInterface + "\n",
                     "ip",
                     "-batch",
                     "-");

@@ -67,7 +67,8 @@ public final class ClusterFlags {
 
     @Option(
             names = "--encrypt-ingress",
-            description = "Encrypt the traffic of routes and published ports between hosts")
+            description =
+                    "Encrypt routes and published ports between hosts (default true if the first host has WireGuard)")
     private Boolean encryptIngress;
 
     private CommandSpec command;

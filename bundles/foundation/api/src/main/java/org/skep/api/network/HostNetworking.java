@@ -35,6 +35,11 @@ public interface HostNetworking {
         return "";
     }
 
+    /** Returns whether this host can encrypt overlay networks. Blocks until the host has been checked. */
+    default boolean canEncrypt() throws InterruptedException {
+        return false;
+    }
+
     /**
      * Returns why this host cannot serve its clients now. {@code node reboot} does not continue with the next node if the
      * host had no such problem before its reboot. May block for a second.

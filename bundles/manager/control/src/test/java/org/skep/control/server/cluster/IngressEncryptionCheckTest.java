@@ -1,0 +1,58 @@
+package org.skep.control.server.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Clock;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.skep.api.check.Finding;
+import org.skep.protocol.Cluster;
+import org.skep.protocol.ClusterSpec;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeStatus;
+import org.skep.store.testing.TestStore;
+
+class IngressEncryptionCheckTest {
+
+    /** Returns the remedies for a swarm with one node for each WireGuard key. */
+    private static List<String> check(ClusterSpec.Builder spec, String... keys) {
+        TestStore store = new TestStore(Clock.systemUTC());
+        store.write(tx ->
+                tx.create(Cluster.newBuilder().setId("cluster").setSpec(spec).build()));
+        for (String key : keys) {
+            Node.Builder node = Node.newBuilder().setId("node" + key);
+            node.getStatusBuilder().setState(NodeStatus.State.READY);
+            node.getDescriptionBuilder().getNetworkingBuilder().setPublicKey(key);
+            node.getDescriptionBuilder()
+                    .getEngineBuilder()
+                    .addPluginsBuilder()
+                    .setType("Network")
+                    .setName("overlay");
+            store.write(tx -> tx.create(node.build()));
+        }
+        return IngressEncryptionCheck.check(store.view()).stream()
+                .map(Finding::fix)
+                .toList();
+    }
+
+    @Test
+    void namesTheCommandUntilAnAdminHasChosen() {
+        assertThat(check(ClusterSpec.newBuilder(), "a", "b"))
+                .singleElement()
+                .asString()
+                .contains("swarm update --encrypt-ingress");
+        assertThat(check(ClusterSpec.newBuilder(), "a")).isEmpty();
+        assertThat(check(ClusterSpec.newBuilder().setEncryptIngress(false), "a", "b"))
+                .isEmpty();
+        assertThat(check(ClusterSpec.newBuilder().setEncryptIngress(true), "a", "b"))
+                .isEmpty();
+    }
+
+    @Test
+    void reportsANodeThatCannotEncrypt() {
+        assertThat(check(ClusterSpec.newBuilder().setEncryptIngress(true), "a", ""))
+                .singleElement()
+                .asString()
+                .startsWith("Install wireguard-tools");
+    }
+}
