@@ -158,7 +158,9 @@ public record StartOrder(View view) {
     private boolean completed(Collection<Task> tasks, Service service) {
         boolean global = service.getSpec().hasGlobal() || service.getSpec().hasGlobalJob();
         Map<String, Boolean> completedBySlot = tasks.stream()
-                .filter(task -> task.getDesiredState() != TaskState.REMOVE && isUpToDate(task, service))
+                // The task of a stopped service runs again when the service starts.
+                .filter(task ->
+                        task.getDesiredState() != TaskState.REMOVE && !task.getResting() && isUpToDate(task, service))
                 .collect(Collectors.toMap(
                         task -> global ? task.getNodeId() : Long.toString(task.getSlot()),
                         StartOrder::completed,

@@ -86,6 +86,21 @@ class StartOrderTest extends SchedulerFixture {
     }
 
     @Test
+    void waitsForACompletedDependencyThatWasStoppedAndRunsAgain() {
+        service("db", spec -> spec);
+        report(task("db", task -> task.setResting(true)), TaskState.COMPLETE);
+        service(
+                "web",
+                spec -> spec.addDependsOn(
+                        ServiceDependency.newBuilder().setService("db").setCondition(Condition.COMPLETED)));
+        String web = task("web", task -> task);
+        assertThat(starts(web)).isFalse();
+
+        report(task("db", task -> task), TaskState.COMPLETE);
+        assertThat(starts(web)).isTrue();
+    }
+
+    @Test
     void ignoresRemovedOrEmptyDependency() {
         String web = web(Condition.HEALTHY);
         change(db -> {

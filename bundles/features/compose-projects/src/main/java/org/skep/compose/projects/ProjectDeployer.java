@@ -136,6 +136,7 @@ public record ProjectDeployer(
                                 prune,
                                 Requesters.of(session)));
         // Use standard error, because standard output is reserved for the output of a one-off command.
+        StackChanges.printWarnings(changes, session);
         StackChanges.progressLines(changes).forEach(session.err()::println);
         session.err().flush();
         return changes;
@@ -149,16 +150,14 @@ public record ProjectDeployer(
      */
     Map<String, Goal> start(List<StackChange> changes, boolean forceRecreate) {
         ServiceStartStop startStop = new ServiceStartStop(control, clock, session);
-        for (StackChange change : changes) {
-            if (isDeployedService(change) && change.getAction() != Action.CREATE && !change.getRestarts()) {
-                Service service = control.services().get(change.getId());
-                if (forceRecreate) {
-                    startStop.recreate(service);
-                } else if (change.getAction() == Action.NONE) {
-                    startStop.start(service);
-                }
-            }
-        }
+        List<Service> kept = changes.stream()
+                .filter(change ->
+                        isDeployedService(change) && change.getAction() != Action.CREATE && !change.getRestarts())
+                .filter(change -> forceRecreate || change.getAction() == Action.NONE)
+                .map(change -> control.services().get(change.getId()))
+                .toList();
+        // A dependency that has not been started again yet would still count as completed.
+        new DependencyGraph(kept).dependenciesFirst().forEach(forceRecreate ? startStop::recreate : startStop::start);
         recreateDependents(changes, startStop);
         return StackConvergence.goals(changes);
     }
