@@ -45,6 +45,8 @@ import org.skep.protocol.Meta;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
+import org.skep.protocol.ProgramHistory;
+import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
@@ -275,7 +277,7 @@ public final class StackDeployment {
         return updatedVersion.id();
     }
 
-    /** A file that still has the old content undoes {@code secret update}, for example the replacement of a leaked key. */
+    /** A file can return to old content, and a config's file undoes {@code config update}. */
     private StackChange withRevertWarning(StackChange change) {
         String noun = change.getNoun();
         if (change.getAction() != Action.UPDATE || !new StackObjects.Key(noun, change.getName()).isContent()) {
@@ -300,13 +302,26 @@ public final class StackDeployment {
     private void deployContents(StackSpec spec, Mode mode) {
         Optional<List<ServiceSpec>> restored =
                 Optional.of(spec.getServicesList()).filter(any -> mode == Mode.ROLLBACK);
-        spec.getSecretsList()
-                .forEach(secret -> deployContent(
-                        ContentKind.SECRET,
-                        secret.getAnnotations(),
-                        secret.getData(),
-                        secret.getTemplating(),
-                        restored));
+        RotatedSecrets rotated = new RotatedSecrets(members, tx);
+        for (SecretSpec secret : spec.getSecretsList()) {
+            String name = secret.getAnnotations().getName();
+            if (mode != Mode.ROLLBACK && rotated.keep(secret)) {
+                addChange(change(Action.NONE, "secret", name)
+                        .setWarning("secret " + name
+                                + " keeps the content from \"secret update\", because its file has not changed")
+                        .build());
+            } else {
+                long origin = mode == Mode.ROLLBACK ? rotated.origin(secret) : 0;
+                rotated.mark(
+                        deployContent(
+                                ContentKind.SECRET,
+                                secret.getAnnotations(),
+                                secret.getData(),
+                                secret.getTemplating(),
+                                restored),
+                        origin);
+            }
+        }
         spec.getConfigsList()
                 .forEach(config -> deployContent(
                         ContentKind.CONFIG,
@@ -427,7 +442,11 @@ public final class StackDeployment {
         if (existing.isPresent() && before.getModeCase() == resolved.getModeCase()) {
             Service service = existing.get();
             boolean same = before.equals(resolved);
-            boolean onlyContent = !same && changesOnlyContentOfJob(before, resolved);
+            // The first deploy after a migration adds the keys that Docker's client ignores, such as depends_on.
+            boolean staysCompleted = service.getMigrated()
+                    && ProgramHistory.isSkipped(service)
+                    && !ServiceSpecUpdater.tasksDiffer(before, resolved);
+            boolean onlyContent = !same && (staysCompleted || changesOnlyContentOfJob(before, resolved));
             boolean newTasks = ServiceSpecUpdater.tasksDiffer(before, resolved) && !onlyContent;
             FailedServiceRetry retry =
                     new FailedServiceRetry(tx, service, serviceWriter.clock().instant());

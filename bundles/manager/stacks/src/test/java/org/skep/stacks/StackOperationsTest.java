@@ -14,6 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.control.Stacks;
 import org.skep.control.server.ManagerFixture;
+import org.skep.control.server.content.ContentKind;
+import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.write.ContentOperations;
 import org.skep.control.server.network.FakeOverlayDriver;
 import org.skep.control.server.network.NetworkOperations;
@@ -33,6 +35,7 @@ import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.PortConfig.PublishMode;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.ReplicatedJob;
+import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -545,6 +548,36 @@ class StackOperationsTest {
         assertThat(describeChanges(history.get(0).getChangesList())).containsExactly("UPDATE shop_conf");
         assertThat(history.get(1).getChangesList()).isEmpty();
         assertThat(history.toString()).doesNotContain("new content");
+    }
+
+    @Test
+    void deployKeepsARotatedSecretUntilItsFileChanges() {
+        deployKey("leaked");
+        ContentOperations<Secret, SecretSpec> secrets = ContentOperations.secrets(manager.access);
+        // More rotations than a secret keeps versions.
+        for (int version = 1; version <= 7; version++) {
+            secrets.update(UpdateContentRequest.newBuilder()
+                    .setId(secrets.get("shop_key").getId())
+                    .setAfter(version)
+                    .setData(ByteString.copyFromUtf8("rotated" + version))
+                    .build());
+        }
+
+        assertThat(deployKey("leaked")).isEqualTo("rotated7");
+        assertThat(deployKey("leaked")).isEqualTo("rotated7");
+        assertThat(deployKey("rotated7")).isEqualTo("rotated7");
+        assertThat(deployKey("leaked")).as("a file that has changed again").isEqualTo("leaked");
+    }
+
+    /** Returns the secret's content after the deploy. */
+    private String deployKey(String file) {
+        deploy(shop().toBuilder()
+                .addSecrets(SecretSpec.newBuilder()
+                        .setAnnotations(named("shop_key"))
+                        .setData(ByteString.copyFromUtf8(file)))
+                .build());
+        ContentReader<?> secrets = new ContentReader<>(ContentKind.SECRET, manager.store.view());
+        return secrets.newest(secrets.find("shop_key")).data().toStringUtf8();
     }
 
     @Test

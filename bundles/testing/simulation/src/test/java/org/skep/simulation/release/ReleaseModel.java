@@ -1,6 +1,8 @@
 package org.skep.simulation.release;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -35,6 +37,9 @@ final class ReleaseModel {
     private Facts released = Facts.NONE;
     private boolean rollbackOnFailure;
 
+    /** For each content from {@code secret update}, the content of the file that was deployed before. */
+    private final Map<String, String> rotatedFrom = new HashMap<>();
+
     /** Whether {@code web} was rolled back since the newest release began. */
     private boolean aborted;
 
@@ -54,8 +59,23 @@ final class ReleaseModel {
         return before.agrees(Set.of(Key.IMAGE, Key.TOKEN, Key.STEP, Key.TASK_CONFIG), after);
     }
 
+    void rotateSecret(String value) {
+        String before = serving.get(Key.SECRET);
+        rotatedFrom.put(value, rotatedFrom.getOrDefault(before, before));
+    }
+
+    /** A file that has the rotated content ends the rotation. */
+    void acceptFiles(Facts files) {
+        rotatedFrom.remove(files.get(Key.SECRET));
+    }
+
+    /** A secret keeps the content from a command while its file is unchanged. */
     Facts afterDeploy(Facts files, boolean prune) {
-        return files.with(
+        String secret = serving.get(Key.SECRET);
+        Facts kept = files.get(Key.SECRET).equals(rotatedFrom.get(secret))
+                ? files.with(Key.SECRET, secret).with(Key.TASK_SECRET, secret)
+                : files;
+        return kept.with(
                 Key.OPTIONAL_SERVICES.stream()
                         .filter(key -> !prune && !files.has(key))
                         .toList(),

@@ -64,6 +64,7 @@ public record StoredContent(
                         .setName(first.name())
                         .setRollbackTo(rollbackTo)
                         .setRestrictedAuthor(content.hasRestrictedAuthor())
+                        .setRotatedFrom(content.rotatedFrom())
                         .build(),
                 false);
     }
@@ -79,6 +80,16 @@ public record StoredContent(
     public StoredContent withRestrictedAuthor(boolean restricted) {
         ContentVersion marked =
                 version.toBuilder().setRestrictedAuthor(restricted).build();
+        return new StoredContent(id, meta, annotations, data, templating, marked, internal);
+    }
+
+    /** Returns the number of the deployed version that commands have replaced with this content; 0 if there is none. */
+    public long rotatedFrom() {
+        return version.getRotatedFrom();
+    }
+
+    public StoredContent withRotatedFrom(long number) {
+        ContentVersion marked = version.toBuilder().setRotatedFrom(number).build();
         return new StoredContent(id, meta, annotations, data, templating, marked, internal);
     }
 

@@ -99,15 +99,18 @@ public record ContentOperations<T extends Message, S>(
             if (newest.number() != request.getAfter()) {
                 throw ControlErrors.outOfSequence(kind.noun(), firstVersion.name());
             }
+            long deployed = newest.rotatedFrom() == 0 ? newest.number() : newest.rotatedFrom();
             StoredContent next;
             if (request.hasRollbackTo()) {
                 StoredContent target = target(writer.contents(), firstVersion, request.getRollbackTo());
-                next = writer.update(firstVersion, target, target.number());
+                next = writer.update(firstVersion, target.withRotatedFrom(deployed), target.number());
             } else {
                 ContentValidator.checkData(kind, firstVersion.name(), request.getData(), newest.templating());
                 next = writer.update(
                         firstVersion,
-                        newest.withData(request.getData()).withRestrictedAuthor(false),
+                        newest.withData(request.getData())
+                                .withRestrictedAuthor(false)
+                                .withRotatedFrom(deployed),
                         /* rollbackTo= */ 0);
             }
             ContentUpdate.Builder result = writer.updateServices(
