@@ -434,6 +434,32 @@ class VolumeDataTest {
     }
 
     @Test
+    void followsTheIdOfAHostInsteadOfItsName() throws InterruptedException {
+        swarm.searched().nodes.onStep = node -> {};
+        Node.Builder host = swarm.store.view().nodes().get("a").orElseThrow().toBuilder();
+        host.getDescriptionBuilder().setHostId("first");
+        swarm.store.write(tx -> tx.update(host.build()));
+        swarm.survey();
+        swarm.store.write(tx -> tx.delete(Kind.NODE, "a"));
+
+        host.clearMeta().setId("namesake").getDescriptionBuilder().setHostId("second");
+        swarm.store.write(tx -> tx.create(host.build()));
+        swarm.nodes.content.put("namesake", "other rows");
+        swarm.survey();
+        assertThat(VolumeLocations.current(swarm.volume()))
+                .extracting(VolumeLocation::getNodeId)
+                .containsExactly("a");
+
+        host.setId("renamed").getDescriptionBuilder().setHostId("first").setHostname("new-name");
+        swarm.store.write(tx -> tx.create(host.build()));
+        swarm.nodes.content.put("renamed", "rows");
+        swarm.survey();
+        assertThat(VolumeLocations.current(swarm.volume()))
+                .extracting(VolumeLocation::getNodeId)
+                .containsExactly("renamed");
+    }
+
+    @Test
     void deletesExternalVolumesOnlyOnConfirmedNodes() {
         swarm.nodes.onStep = node -> {};
         swarm.nodes.content.put("b", "other");

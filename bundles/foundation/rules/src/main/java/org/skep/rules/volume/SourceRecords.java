@@ -171,9 +171,7 @@ public record SourceRecords(Transaction tx) {
     private static VolumeLocation.Builder location(Volume volume, Node node) {
         return VolumeLocations.inUseOn(volume, node.getId())
                 .map(VolumeLocation::toBuilder)
-                .orElseGet(() -> VolumeLocation.newBuilder()
-                        .setNodeId(node.getId())
-                        .setHostname(node.getDescription().getHostname())
+                .orElseGet(() -> VolumeLocations.on(node, VolumeLocation.newBuilder())
                         .setPerNode(true)
                         .setCreated(VolumeLocations.find(volume, node.getId())
                                 .filter(VolumeLocation::getCreated)

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.skep.agent.network.HostNetworkingDescriber;
 import org.skep.agent.support.BootId;
 import org.skep.agent.support.DriverRegistry;
+import org.skep.agent.support.HostId;
 import org.skep.api.network.SwarmNetworks.JoinedContainer;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.NodeCredentials;
@@ -66,6 +67,7 @@ public final class NodeDescriber {
     private final AtomicReference<NodeCredentials> credentials = new AtomicReference<>();
     private final AtomicReference<RoleChangeError> roleChangeError = new AtomicReference<>();
     private final String bootId = BootId.read();
+    private final String hostId;
     private final TlsInfoCache tls = new TlsInfoCache();
     private final HostNetworkingDescriber networking = new HostNetworkingDescriber();
     private volatile Optional<RuntimeInfo> lastInfo = Optional.empty();
@@ -101,6 +103,7 @@ public final class NodeDescriber {
             InstantSource clock) {
         this.clock = clock;
         this.config = config;
+        this.hostId = HostId.loadOrCreate(config);
         this.drivers = drivers;
         this.containers = containers;
         this.hasTmpfs = hasTmpfs;
@@ -189,6 +192,7 @@ public final class NodeDescriber {
                 .setFeatureLevel(FeatureLevel.KNOWN)
                 .setNextVersion(upgradeStatus.get())
                 .setBootId(bootId)
+                .setHostId(hostId)
                 .putAllVolumeProblems(volumeProblems)
                 .addAllLocalDataDrivers(drivers.localDataDriverNames())
                 .addAllTemporaryDataDrivers(drivers.temporaryDataDriverNames())

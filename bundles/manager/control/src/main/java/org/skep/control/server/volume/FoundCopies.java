@@ -3,8 +3,6 @@ package org.skep.control.server.volume;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.protocol.Node;
 import org.skep.protocol.Volume;
@@ -65,8 +63,7 @@ record FoundCopies(View view, String name, Map<String, VolumeReport> reports) {
         Volume followed = volume;
         for (Node node : unrecorded(volume)) {
             for (VolumeLocation old : volume.getLocationsList()) {
-                if (old.getHostname().equals(node.getDescription().getHostname())
-                        && !reports.containsKey(old.getNodeId())) {
+                if (VolumeLocations.isOnHostOf(old, node) && !reports.containsKey(old.getNodeId())) {
                     Volume renamed = VolumeLocations.with(
                             VolumeLocations.without(followed, old.getNodeId()),
                             old.toBuilder().setNodeId(node.getId()).build());
@@ -117,12 +114,14 @@ record FoundCopies(View view, String name, Map<String, VolumeReport> reports) {
 
     /** A former node of a host that has joined again never answers. */
     private boolean allHostsAnswered() {
-        Set<String> hostnames =
-                answering().map(node -> node.getDescription().getHostname()).collect(Collectors.toSet());
         return view.nodes().all().stream()
                 .allMatch(node -> reports.containsKey(node.getId())
                         ? reports.get(node.getId()).containsVolumes(name)
-                        : hostnames.contains(node.getDescription().getHostname()));
+                        : answering()
+                                .anyMatch(other -> VolumeLocations.isHost(
+                                        other,
+                                        node.getDescription().getHostId(),
+                                        node.getDescription().getHostname())));
     }
 
     private Stream<Node> answering() {

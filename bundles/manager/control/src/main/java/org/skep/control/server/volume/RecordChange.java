@@ -52,6 +52,7 @@ record RecordChange(View view, Optional<Service> service) {
                         VolumeLocation.newBuilder()
                                 .setNodeId(nested.getNodeId())
                                 .setHostname(nested.getHostname())
+                                .setHostId(nested.getHostId())
                                 .setState(VolumeLocation.State.OUTDATED)
                                 .build());
             }

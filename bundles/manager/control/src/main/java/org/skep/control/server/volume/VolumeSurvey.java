@@ -74,6 +74,12 @@ public final class VolumeSurvey {
      * directory until a node reports the directory.
      */
     private void checkPath(Volume record, VolumeLocation location, Node node) throws InterruptedException {
+        VolumeLocation identified =
+                VolumeLocations.on(node, location.toBuilder()).build();
+        if (!identified.equals(location)) {
+            change(record, location, stored -> VolumeLocations.with(stored, identified));
+            return;
+        }
         boolean isUnknown = location.hasDirectory()
                 && location.getDirectory().getMountPoint().isEmpty();
         boolean isUnused = hasNoService(record, store.view());
@@ -131,10 +137,7 @@ public final class VolumeSurvey {
                         stored -> staysRecorded(location, data)
                                 ? VolumeLocations.with(
                                         stored,
-                                        location.toBuilder()
-                                                .setHostname(node.get()
-                                                        .getDescription()
-                                                        .getHostname())
+                                        VolumeLocations.on(node.get(), location.toBuilder())
                                                 .setData(data)
                                                 .build())
                                 : VolumeLocations.without(stored, location.getNodeId()));
@@ -160,14 +163,13 @@ public final class VolumeSurvey {
 
     /** A host that leaves the swarm and joins again has a new node ID, and still has its data. */
     private void followRejoinedHost(Volume volume, VolumeLocation location, View view) throws InterruptedException {
-        // A node that was a member beside the old node is another host with the same name.
+        // A node that was a member beside the old node is another host, for example a clone of its disk.
         Instant earliestJoin = view.nodes()
                 .get(location.getNodeId())
                 .map(old -> Times.instant(old.getStatus().getSince()).minus(DOWN_DETECTION_TIME))
                 .orElse(Instant.MIN);
         Optional<Node> node = view.nodes().all().stream()
-                .filter(found -> found.getDescription().getHostname().equalsIgnoreCase(location.getHostname())
-                        && VolumeNodes.isReady(found))
+                .filter(found -> VolumeLocations.isOnHostOf(location, found) && VolumeNodes.isReady(found))
                 .filter(found -> Times.instant(found.getMeta().getCreatedAt()).isAfter(earliestJoin))
                 .filter(found -> !hasOwnedCopy(volume, found))
                 .findFirst();
@@ -179,8 +181,7 @@ public final class VolumeSurvey {
                             ? stored
                             : VolumeLocations.with(
                                     VolumeLocations.without(stored, location.getNodeId()),
-                                    location.toBuilder()
-                                            .setNodeId(node.get().getId())
+                                    VolumeLocations.on(node.get(), location.toBuilder())
                                             .build()));
         }
     }

@@ -159,9 +159,7 @@ record VolumeUpdater(ManagerStore store, List<SwarmBackupSchedules> schedules) {
     private static VolumeLocation.Builder findData(Volume volume, Node node, VolumeNodes nodes)
             throws InterruptedException {
         String name = Names.of(volume);
-        VolumeLocation.Builder location = VolumeLocation.newBuilder()
-                .setNodeId(node.getId())
-                .setHostname(node.getDescription().getHostname());
+        VolumeLocation.Builder location = VolumeLocations.on(node, VolumeLocation.newBuilder());
         boolean hasData;
         if (volume.hasHostPath()) {
             VolumeNodes.PathReport found = nodes.queryPath(node, name);
@@ -172,8 +170,7 @@ record VolumeUpdater(ManagerStore store, List<SwarmBackupSchedules> schedules) {
         } else {
             // A host that has joined again has a new node ID.
             hasData = volume.getLocationsList().stream()
-                    .anyMatch(copy -> copy.getNodeId().equals(node.getId())
-                            || copy.getHostname().equals(location.getHostname()));
+                    .anyMatch(copy -> copy.getNodeId().equals(node.getId()) || VolumeLocations.isOnHostOf(copy, node));
         }
         if (!hasData) {
             throw VolumeMoveValidator.refused(
