@@ -10,8 +10,16 @@ import java.util.Set;
  * @param inherited the names of the replica's existing volumes, by target
  * @param sourceTargets the targets of the task's mounts that also store the image's empty volumes below those targets
  * @param nestedTargets the targets of the image's volumes that such a mount stores even if the image has files there
+ * @param usedTargets the targets of the mounts with which an earlier task of the replica has run
+ * @param usedVolumes the targets at which an earlier task of the replica has had an anonymous volume. Any other new
+ *     volume must not hide files of a mount in {@code usedTargets}.
  */
-public record ImageVolumeOptions(Map<String, String> inherited, Set<String> sourceTargets, Set<String> nestedTargets) {
+public record ImageVolumeOptions(
+        Map<String, String> inherited,
+        Set<String> sourceTargets,
+        Set<String> nestedTargets,
+        Set<String> usedTargets,
+        Set<String> usedVolumes) {
 
     public static final ImageVolumeOptions NONE = new ImageVolumeOptions(Map.of(), Set.of(), Set.of());
 
@@ -19,5 +27,12 @@ public record ImageVolumeOptions(Map<String, String> inherited, Set<String> sour
         inherited = Map.copyOf(inherited);
         sourceTargets = Set.copyOf(sourceTargets);
         nestedTargets = Set.copyOf(nestedTargets);
+        usedTargets = Set.copyOf(usedTargets);
+        usedVolumes = Set.copyOf(usedVolumes);
+    }
+
+    /** Creates the options for the first task of a replica. */
+    public ImageVolumeOptions(Map<String, String> inherited, Set<String> sourceTargets, Set<String> nestedTargets) {
+        this(inherited, sourceTargets, nestedTargets, Set.of(), Set.of());
     }
 }

@@ -71,10 +71,7 @@ record AnonymousVolumes(WorkerTask record) {
     }
 
     private String describeMountsAbove(String directory) {
-        return mountsAbove(directory)
-                .map(mount -> mount.getSource() + ":" + target(mount))
-                .sorted()
-                .collect(Collectors.joining(","));
+        return mountsAbove(directory).map(AnonymousVolumes::describe).sorted().collect(Collectors.joining(","));
     }
 
     /** Whether the task's source stores the directory, and no task has used the volume with the same mounts. */
@@ -98,7 +95,27 @@ record AnonymousVolumes(WorkerTask record) {
                                 || task.getWrittenTargetsList().contains(target(mount)))
                         .map(AnonymousVolumes::target)
                         .collect(Collectors.toSet()),
-                Set.copyOf(task.getNestedVolumesList()));
+                Set.copyOf(task.getNestedVolumesList()),
+                mounts().stream()
+                        .filter(mount -> record.getUsedMountsList().contains(describe(mount)))
+                        .map(AnonymousVolumes::target)
+                        .collect(Collectors.toSet()),
+                Set.copyOf(record.getUsedVolumeTargetsList()));
+    }
+
+    /** Records the mounts of a prepared task for its successors. */
+    WorkerTask.Builder recordUse(WorkerTask.Builder builder) {
+        Set<String> targets = new TreeSet<>(record.getUsedVolumeTargetsList());
+        targets.addAll(all().keySet());
+        return builder.clearUsedMounts()
+                .addAllUsedMounts(
+                        mounts().stream().map(AnonymousVolumes::describe).toList())
+                .clearUsedVolumeTargets()
+                .addAllUsedVolumeTargets(targets);
+    }
+
+    private static String describe(Mount mount) {
+        return mount.getSource() + ":" + target(mount);
     }
 
     /**

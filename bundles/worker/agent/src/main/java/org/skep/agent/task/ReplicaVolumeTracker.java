@@ -62,9 +62,13 @@ final class ReplicaVolumeTracker {
             }
             Map<String, ReplicaVolume> inherited = new AnonymousVolumes(record.content())
                     .inheritable(predecessor.record().content());
-            if (otherUsers(record, names(inherited)).stream().allMatch(ReplicaVolumeTracker::isEnding)) {
-                record.update(builder -> builder.putAllAnonymousVolumes(inherited));
-            }
+            boolean isFree = otherUsers(record, names(inherited)).stream().allMatch(ReplicaVolumeTracker::isEnding);
+            WorkerTask previous = predecessor.record().content();
+            record.update(builder -> builder.putAllAnonymousVolumes(isFree ? inherited : Map.of())
+                    .clearUsedMounts()
+                    .addAllUsedMounts(previous.getUsedMountsList())
+                    .clearUsedVolumeTargets()
+                    .addAllUsedVolumeTargets(previous.getUsedVolumeTargetsList()));
         }
     }
 
@@ -94,6 +98,7 @@ final class ReplicaVolumeTracker {
     void recordMounted(TaskRecord record, TaskController controller) throws InterruptedException {
         try (KeyedLock.Handle lock = lock(record)) {
             storeMounted(record, controller);
+            record.update(new AnonymousVolumes(record.content())::recordUse);
         }
     }
 

@@ -1,6 +1,7 @@
 package org.skep.runtime.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 
 import java.nio.charset.StandardCharsets;
@@ -248,6 +249,40 @@ class ImageVolumesTest {
         assertThat(task.anonymousMounts(Set.of()))
                 .extracting(AnonymousMount::target)
                 .containsExactly("/db/code");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewVolumeDoesNotHideTheFilesOfASourceThatTheReplicaHasUsed(boolean isBind) throws Exception {
+        TaskMount source = isBind ? bind() : namedVolume();
+        ImageVolumeOptions added = new ImageVolumeOptions(Map.of(), Set.of("/db"), Set.of(), Set.of("/db"), Set.of());
+        docker(
+                "run",
+                "--rm",
+                "--network=none",
+                "-v",
+                (isBind ? source.source() : NAME) + ":/source",
+                "busybox",
+                "mkdir",
+                "-p",
+                "/source/code");
+        run(task("true", source), added);
+        docker(
+                "run",
+                "--rm",
+                "--network=none",
+                "-v",
+                (isBind ? source.source() : NAME) + ":/source",
+                "busybox",
+                "touch",
+                "/source/code/upload");
+
+        assertThatThrownBy(() -> run(task("true", source), added))
+                .hasMessageContaining("new VOLUME /db/code would hide the files");
+
+        ImageVolumeOptions known =
+                new ImageVolumeOptions(Map.of(), Set.of("/db"), Set.of(), Set.of("/db"), Set.of("/db/code"));
+        assertThat(log(run(task("ls /db/code", source), known))).containsExactly("sub");
     }
 
     @Test

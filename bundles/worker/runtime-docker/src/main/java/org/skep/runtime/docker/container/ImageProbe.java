@@ -68,6 +68,22 @@ public final class ImageProbe {
         }
     }
 
+    /** Mounts the source at another target, where none of the image's volumes covers the directory. */
+    boolean sourceHasFiles(TaskDescription task, String imageId, TaskMount source, Path directory)
+            throws InterruptedException {
+        String target = "/.skep-source";
+        TaskMount moved = source.volume()
+                .map(volume -> TaskMount.of(volume, source.source(), target, source.readOnly(), /* populate= */ false))
+                .orElseGet(
+                        () -> ImageVolumeMounts.bind(Path.of(source.source()), Path.of(target), /* readOnly= */ true));
+        try (KeyedLock.Handle lock = imageLocks.lock(imageId)) {
+            return withContainer(
+                    task, imageId, List.of(moved), container -> containsFile(container, target + "/" + directory));
+        } catch (DockerException e) {
+            throw EngineErrors.taskFailure("VOLUME_FAILED", e);
+        }
+    }
+
     /**
      * Creates the directory of an image's volume in the source above that volume. The engine creates missing mount
      * points for each request for a container's files.

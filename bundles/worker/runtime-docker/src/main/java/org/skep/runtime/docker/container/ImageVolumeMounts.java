@@ -5,8 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.skep.api.SkepException;
 import org.skep.api.runtime.ImageVolumeOptions;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskMount;
@@ -54,7 +56,15 @@ final class ImageVolumeMounts {
             if (options.inherited().containsKey(target)) {
                 inherited.put(target, options.inherited().get(target));
             } else {
-                inSource(container, Path.of(target)).ifPresent(mount -> nested.put(target, mount));
+                Path parent = nearestMount(container, Path.of(target));
+                if (sources.containsKey(parent.toString())) {
+                    Optional<TaskMount> mount = inSource(container, parent, Path.of(target));
+                    if (mount.isPresent()) {
+                        nested.put(target, mount.get());
+                    } else {
+                        requireNoHiddenFiles(container, parent, Path.of(target));
+                    }
+                }
             }
         }
         sources.putAll(nested);
@@ -71,15 +81,34 @@ final class ImageVolumeMounts {
                 .put("Target", target));
     }
 
-    /** While the returned directory is empty, the engine gives it the owner and the mode that it has in the image. */
-    private Optional<TaskMount> inSource(ContainerVolumes container, Path target) throws InterruptedException {
-        Path parent = target.getParent();
-        while (parent != null && !container.targets().contains(parent.toString())) {
+    private static Path nearestMount(ContainerVolumes container, Path target) {
+        Path parent = Objects.requireNonNullElse(target.getParent(), target);
+        while (parent.getParent() != null && !container.targets().contains(parent.toString())) {
             parent = parent.getParent();
         }
-        TaskMount source = parent == null ? null : sources.get(parent.toString());
-        if (source == null
-                || staysAnonymous(container, target.toString())
+        return parent;
+    }
+
+    private void requireNoHiddenFiles(ContainerVolumes container, Path parent, Path target)
+            throws InterruptedException {
+        TaskMount source = sources.get(parent.toString());
+        if (options.usedTargets().contains(parent.toString())
+                && !options.usedVolumes().contains(target.toString())
+                && probe.sourceHasFiles(task, container.imageId(), source, parent.relativize(target))) {
+            throw SkepException.state(
+                    "VOLUME_HIDES_FILES",
+                    "the image's new VOLUME " + target + " would hide the files that the mount at " + parent
+                            + " has there",
+                    "to keep those files, mount their directory at " + target
+                            + "; to get the image's files, mount an anonymous volume there");
+        }
+    }
+
+    /** While the returned directory is empty, the engine gives it the owner and the mode that it has in the image. */
+    private Optional<TaskMount> inSource(ContainerVolumes container, Path parent, Path target)
+            throws InterruptedException {
+        TaskMount source = sources.get(parent.toString());
+        if (staysAnonymous(container, target.toString())
                 || !probe.createMountPoint(task, container.imageId(), source, target)) {
             return Optional.empty();
         }
@@ -107,7 +136,7 @@ final class ImageVolumeMounts {
         return !options.nestedTargets().contains(target) && probe.hasFiles(task, container.imageId(), target);
     }
 
-    private static TaskMount bind(Path directory, Path target, boolean readOnly) {
+    static TaskMount bind(Path directory, Path target, boolean readOnly) {
         return new TaskMount(
                 TaskMount.Type.BIND,
                 directory.toString(),
