@@ -73,6 +73,23 @@ class AlertControllersTest {
         addNotifier("ops", Optional.empty());
     }
 
+    @Test
+    void sendsTheAlertAboutAFullDiskWithoutStoringAnything() throws InterruptedException {
+        FullDiskNotifier disk = new FullDiskNotifier(swarm.swarm(), channels, null);
+        String url = Notifier.named(swarm.swarm().localView(), "ops").url().reveal();
+        channel.respond(url, () -> new Delivery.Failed("refused", Duration.ZERO));
+        disk.report("host1", true);
+        channel.respond(url, Delivery.Sent::new);
+
+        for (boolean full : List.of(true, true, false, false)) {
+            disk.report("host1", full);
+        }
+
+        assertThat(channel.accepted(url))
+                .containsExactly("firing manager-disk-full/host1", "resolved manager-disk-full/host1");
+        assertThat(Alert.all(swarm.swarm().localView())).isEmpty();
+    }
+
     @AfterEach
     void closeSwarm() {
         swarm.close();
