@@ -158,6 +158,11 @@ class UserCommandsTest {
                 .generateCertificate(new ByteArrayInputStream(CERTIFICATE.getBytes(StandardCharsets.US_ASCII)));
         ApiCertificates certificates = new ApiCertificates() {
             @Override
+            public String caCertificate() {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
             public SSLContext server(Collection<String> names) {
                 throw new AssertionError("not here");
             }

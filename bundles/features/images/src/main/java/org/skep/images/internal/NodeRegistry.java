@@ -5,9 +5,13 @@ import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import org.osgi.service.component.ComponentContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -25,12 +29,14 @@ import org.skep.api.runtime.ResolvedImage;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.SwarmImageName;
 import org.skep.api.runtime.SwarmRegistry;
+import org.skep.daemon.ApiCertificates;
 import org.skep.daemon.Endpoint;
 import org.skep.daemon.KnownManagers;
 import org.skep.http.Caller;
 import org.skep.http.HttpServer;
 import org.skep.http.SocketConnection;
 import org.skep.http.SocketListener;
+import org.skep.http.TlsConnection;
 import org.skep.protocol.image.ManifestSummary;
 import org.skep.rpc.Connections;
 
@@ -50,6 +56,7 @@ public final class NodeRegistry implements SwarmRegistry {
     private final ComponentContext context;
     private final Connections connections;
     private final KnownManagers managers;
+    private final ApiCertificates certificates;
     private final RegistryLoginTable logins = new RegistryLoginTable();
 
     @Reference(
@@ -58,13 +65,20 @@ public final class NodeRegistry implements SwarmRegistry {
             policyOption = ReferencePolicyOption.GREEDY)
     private volatile ManagerImages manager;
 
-    private Optional<SocketListener> listener = Optional.empty();
-    private String address = "";
+    private final List<SocketListener> listeners = new ArrayList<>();
+
+    /** The addresses of the listeners, by whether they use TLS. */
+    private final Map<Boolean, String> addresses = new HashMap<>();
+
     private boolean closed;
 
     @Activate
     public NodeRegistry(
-            ComponentContext context, @Reference Connections connections, @Reference KnownManagers managers) {
+            ComponentContext context,
+            @Reference Connections connections,
+            @Reference KnownManagers managers,
+            @Reference ApiCertificates certificates) {
+        this.certificates = certificates;
         this.context = context;
         this.connections = connections;
         this.managers = managers;
@@ -73,8 +87,8 @@ public final class NodeRegistry implements SwarmRegistry {
     @Deactivate
     synchronized void close() throws IOException {
         closed = true;
-        if (listener.isPresent()) {
-            listener.get().close();
+        for (SocketListener listener : listeners) {
+            listener.close();
         }
     }
 
@@ -104,24 +118,33 @@ public final class NodeRegistry implements SwarmRegistry {
 
     @Override
     public SwarmRegistry.Login login() {
-        return logins.create(listeningAddress());
+        return logins.create(listeningAddress(/* tls= */ false));
+    }
+
+    @Override
+    public SwarmRegistry.Login tlsLogin() {
+        return logins.create(listeningAddress(/* tls= */ true));
+    }
+
+    @Override
+    public String caCertificate() {
+        return certificates.caCertificate();
     }
 
     RegistryCredentials userCredentials(BooleanSupplier isValid) {
-        return logins.createForUser(listeningAddress(), isValid).credentials();
+        return logins.createForUser(listeningAddress(/* tls= */ false), isValid).credentials();
     }
 
-    private synchronized String listeningAddress() {
+    private synchronized String listeningAddress(boolean tls) {
         if (closed) {
             throw SkepException.state(RuntimeDriver.UNAVAILABLE, "this node's registry is stopping", "try again");
         }
-        if (listener.isEmpty()) {
-            listen();
-        }
-        return address;
+        return addresses.computeIfAbsent(tls, this::listen);
     }
 
-    private void listen() {
+    private String listen(boolean tls) {
+        Optional<SSLContext> tlsContext =
+                tls ? Optional.of(certificates.server(List.of(LOOPBACK.hostAddress()))) : Optional.empty();
         // Injecting the server would create a cycle, because the server binds the Docker API, which uses this registry.
         HttpServer server = context.locateService("server");
         RegistryHandler handler = new RegistryHandler(
@@ -134,11 +157,21 @@ public final class NodeRegistry implements SwarmRegistry {
                 socket.close();
                 throw e;
             }
-            address = new Endpoint(LOOPBACK.hostAddress(), socket.socket().getLocalPort()).toString();
-            listener = Optional.of(new SocketListener("skep-registry", socket, channel -> {
+            listeners.add(new SocketListener("skep-registry", socket, channel -> {
                 channel.socket().setTcpNoDelay(true);
-                server.serve(new SocketConnection(channel), ANONYMOUS, handler);
+                server.serve(
+                        tlsContext.isEmpty()
+                                ? new SocketConnection(channel)
+                                : new TlsConnection(
+                                        (SSLSocket) tlsContext
+                                                .get()
+                                                .getSocketFactory()
+                                                .createSocket(channel.socket(), null, true),
+                                        channel),
+                        ANONYMOUS,
+                        handler);
             }));
+            return new Endpoint(LOOPBACK.hostAddress(), socket.socket().getLocalPort()).toString();
         } catch (IOException e) {
             throw SkepException.resource(
                     "REGISTRY_FAILED", "cannot start this node's registry: " + IoReasons.of(e), "", e);

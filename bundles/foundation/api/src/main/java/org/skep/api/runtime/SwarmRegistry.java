@@ -18,14 +18,20 @@ public interface SwarmRegistry {
      */
     ResolvedImage resolve(SwarmImageName image) throws InterruptedException;
 
-    /** Creates credentials for one pull or push. */
+    /** Creates credentials for one pull or push over plain HTTP. */
     Login login();
+
+    /** Like {@link #login}, for another port, which serves HTTPS with a certificate from {@link #caCertificate}. */
+    Login tlsLogin();
+
+    /** Returns the certificate of this node's CA, as PEM. */
+    String caCertificate();
 
     /** Access to the registry. Closing the login revokes its credentials. */
     @ProviderType
     interface Login extends AutoCloseable {
 
-        /** Returns the registry's address, which serves plain HTTP, and the credentials for basic authentication. */
+        /** Returns the registry's address, and the credentials for basic authentication. */
         RegistryCredentials credentials();
 
         /**

@@ -154,6 +154,11 @@ public final class LocalApiCertificates implements ApiCertificates {
     }
 
     @Override
+    public String caCertificate() {
+        return text(Pem.of(List.of(authority().certificate())));
+    }
+
+    @Override
     public Issued issue(String user) {
         return issue(authority(), user, clock.instant());
     }

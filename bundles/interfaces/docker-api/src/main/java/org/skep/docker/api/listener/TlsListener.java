@@ -19,6 +19,7 @@ import org.skep.api.command.Role;
 import org.skep.http.Caller;
 import org.skep.http.HttpServer;
 import org.skep.http.SocketListener;
+import org.skep.http.TlsConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

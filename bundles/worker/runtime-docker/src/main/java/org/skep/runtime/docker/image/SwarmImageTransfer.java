@@ -53,6 +53,7 @@ public final class SwarmImageTransfer {
     private static final int MAX_PUSH_ATTEMPTS = 50;
 
     private final EngineGateway engine;
+    private final RegistryTrust trust;
     private final Supplier<Optional<SwarmRegistry>> registry;
 
     /** Transfers of the same image must not overlap, because each transfer removes the temporary name. */
@@ -67,6 +68,7 @@ public final class SwarmImageTransfer {
     /** @param registry supplies empty while the node's registry is not running */
     public SwarmImageTransfer(EngineGateway engine, Supplier<Optional<SwarmRegistry>> registry) {
         this.engine = engine;
+        this.trust = new RegistryTrust(engine, RegistryTrust.CERTS_DIRECTORY);
         this.registry = registry;
     }
 
@@ -137,7 +139,7 @@ public final class SwarmImageTransfer {
 
     private void download(SwarmRegistry source, SwarmImageName image, EnginePull enginePull)
             throws InterruptedException {
-        try (SwarmRegistry.Login login = source.login()) {
+        try (SwarmRegistry.Login login = trust.login(source)) {
             String temporaryName = login.credentials().server() + "/" + image.repository() + "@" + image.digest();
             try {
                 enginePull.run(temporaryName, authHeader(login.credentials()));
@@ -171,7 +173,7 @@ public final class SwarmImageTransfer {
                         "name the image with \"docker tag\" first"));
         SwarmImageName pinned;
         try (KeyedLock.Handle lock = locks.lock(image.toString());
-                SwarmRegistry.Login login = target.login()) {
+                SwarmRegistry.Login login = trust.login(target)) {
             String repository = login.credentials().server() + "/" + image.repository();
             tag(id, repository, image.tag());
             try {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -15,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.SkepException;
 import org.skep.api.node.EngineAddress;
 import org.skep.api.runtime.RegistryCredentials;
@@ -34,6 +36,8 @@ class SwarmImageTransferTest {
 
     private final Queue<String> pushResponses = new ConcurrentLinkedQueue<>();
     private Optional<SkepException> registryFailure = Optional.empty();
+    private int tlsLogins;
+    private volatile String insecureRange = "127.0.0.0/8";
     private HttpServer server;
     private EngineClient client;
     private SwarmImageTransfer transfer;
@@ -48,6 +52,17 @@ class SwarmImageTransferTest {
         @Override
         public SwarmRegistry.Login login() {
             return this;
+        }
+
+        @Override
+        public SwarmRegistry.Login tlsLogin() {
+            tlsLogins++;
+            return this;
+        }
+
+        @Override
+        public String caCertificate() {
+            return "CA";
         }
 
         @Override
@@ -76,6 +91,13 @@ class SwarmImageTransferTest {
             boolean isPush = exchange.getRequestURI().getPath().endsWith("/push");
             String response = isPush ? pushResponses.remove() : "{\"Id\":\"" + DIGEST + "\"}";
             byte[] body = response.getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        server.createContext("/v1.45/info", exchange -> {
+            byte[] body = ("{\"RegistryConfig\":{\"InsecureRegistryCIDRs\":[\"" + insecureRange + "\"]}}")
+                    .getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);
             exchange.close();
@@ -111,5 +133,27 @@ class SwarmImageTransferTest {
 
         registryFailure = Optional.of(SkepException.state("TOO_FEW_COPIES", "only 1 of 3 managers", ""));
         assertThatThrownBy(this::push).hasMessage("only 1 of 3 managers");
+    }
+
+    @Test
+    void anEngineThatDoesNotExemptLoopbackGetsTheCertificate(@TempDir Path certs) throws Exception {
+        EngineGateway engine = new EngineGateway(
+                client,
+                EngineAddress.of("tcp://127.0.0.1:" + server.getAddress().getPort()));
+        RegistryTrust trust = new RegistryTrust(engine, certs);
+        trust.trust("127.0.0.1:2", "CA");
+        trust.trust("127.0.0.1:3", "another node's CA");
+        trust.login(new StubRegistry()).close();
+        assertThat(tlsLogins).isZero();
+
+        insecureRange = "10.0.0.0/8";
+        trust.login(new StubRegistry()).close();
+
+        assertThat(tlsLogins).isOne();
+        assertThat(certs.resolve("127.0.0.1:1/skep.crt")).hasContent("CA");
+        assertThat(certs.toFile().list()).containsExactlyInAnyOrder("127.0.0.1:1", "127.0.0.1:3");
+        assertThatThrownBy(() ->
+                        new RegistryTrust(engine, certs.resolve("127.0.0.1:1/skep.crt")).login(new StubRegistry()))
+                .hasMessageContaining("the engine requires TLS");
     }
 }

@@ -1,12 +1,11 @@
-package org.skep.docker.api.listener;
+package org.skep.http;
 
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import javax.net.ssl.SSLSocket;
-import org.skep.http.Connection;
 
 /** A TLS 1.3 connection, which supports half-close. */
-record TlsConnection(SSLSocket socket, SocketChannel channel) implements Connection {
+public record TlsConnection(SSLSocket socket, SocketChannel channel) implements Connection {
 
     @Override
     public int read(byte[] buffer, int offset, int length) throws IOException {
