@@ -1,5 +1,6 @@
 package org.skep.rules;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,9 +10,11 @@ import org.skep.protocol.HealthConfig;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.PreStartStep;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.RegistryLogins;
 import org.skep.protocol.RemovedLogs;
 import org.skep.protocol.RestartPolicy;
+import org.skep.protocol.StepOverrides;
 import org.skep.protocol.TaskSpec;
 
 /** Derives the task specification of a pre-start step from the specification of the step's service. */
@@ -25,6 +28,9 @@ public final class PreStartSpecs {
     public static TaskSpec of(TaskSpec service, PreStartStep step) {
         TaskSpec.Builder spec = service.toBuilder().clearPreStart();
         spec.setContainer(container(service.getContainer(), step));
+        if (step.getOverrides().hasResources()) {
+            spec.setResources(step.getOverrides().getResources());
+        }
         spec.setRestart(RestartPolicy.newBuilder().setCondition(RestartPolicy.RestartCondition.NONE));
         // The old tasks run until the steps have completed, so a step must not need resources that those tasks hold.
         if (spec.hasResources()) {
@@ -58,6 +64,7 @@ public final class PreStartSpecs {
                 container.clearPullOptions();
             }
         }
+        override(container, step.getOverrides());
         if (!step.getUser().isEmpty()) {
             container.setUser(step.getUser());
         }
@@ -68,6 +75,19 @@ public final class PreStartSpecs {
             container.getHostBuilder().setPrivileged(true);
         }
         return container.build();
+    }
+
+    private static void override(ContainerSpec.Builder container, StepOverrides overrides) {
+        ContainerSpec values = overrides.getContainer();
+        container.putAllLabels(values.getLabelsMap());
+        for (FieldDescriptor field : PreStartSteps.OVERRIDABLE_FIELDS) {
+            if (overrides.getContainerFieldsList().contains(field.getName())) {
+                container.clearField(field);
+                if (values.getAllFields().containsKey(field)) {
+                    container.setField(field, values.getField(field));
+                }
+            }
+        }
     }
 
     private static List<String> environment(List<String> ofService, List<String> ofStep) {

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.protocol.PreStartStep;
+import org.skep.protocol.StepOverrides;
 
 /** Tests {@code pre_start} on a service. */
 class PreStartTest {
@@ -48,6 +49,37 @@ class PreStartTest {
     }
 
     @Test
+    void stepInheritsFromItsServiceEvenWithItsOwnImage() {
+        PreStartStep step = steps(withKeys(
+                                "user: app, working_dir: /app, entrypoint: [init], pre_start: [{image: tools, command: a}]")
+                        .project())
+                .getFirst();
+
+        assertThat(step.getUser()).isEqualTo("app");
+        assertThat(step.getDir()).isEqualTo("/app");
+        assertThat(step.getOverrides().getContainerFieldsList()).containsExactly("command");
+        assertThat(step.getOverrides().getContainer().getCommandList()).containsExactly("init");
+    }
+
+    @Test
+    void stepTakesTheKeysOfAContainer() {
+        InMemoryProject files = withKeys(
+                "read_only: true, environment: {A: service}, volumes: ['/srv:/srv:ro'], pre_start: [{command: a,"
+                        + " read_only: false, env_file: step.env, mem_limit: 64m, volumes: ['/srv:/srv', '/sql:/sql:ro']}]");
+        files.with("step.env", "A=file\nB=file\n");
+
+        assertThat(files.problems()).isEmpty();
+        PreStartStep step = steps(files.project()).getFirst();
+        assertThat(step.getEnvList()).containsExactly("B=file");
+        assertThat(step.getOverrides().getContainerFieldsList()).containsExactlyInAnyOrder("read_only", "mounts");
+        StepOverrides task = step.getOverrides();
+        assertThat(task.getContainer().getMountsList())
+                .extracting(mount -> mount.getTarget() + " " + mount.getReadonly())
+                .containsExactly("/srv false", "/sql true");
+        assertThat(task.getResources().getLimits().getMemoryBytes()).isEqualTo(64 << 20);
+    }
+
+    @Test
     void laterFileAppendsSteps() {
         InMemoryProject files = withKeys("pre_start: [{command: migrate}]");
         files.with("dev.yaml", "services: {web: {pre_start: [{command: seed}]}}\n");
@@ -65,6 +97,8 @@ class PreStartTest {
                 "[{command: a, per_replica: true}] | runs once for the whole service",
                 "[{command: a, usr: root}] | did you mean 'user'?",
                 "[migrate] | expected a mapping",
+                "[{command: a, ports: [80]}] | a step cannot have this key",
+                "[{command: a, network_mode: host}] | a step cannot have other secrets",
                 "{command: a} | expected a list"
             })
     void reportsInvalidSteps(String steps, String message) {

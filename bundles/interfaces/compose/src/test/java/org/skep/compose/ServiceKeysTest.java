@@ -619,4 +619,15 @@ class ServiceKeysTest {
                                 .addAllCapabilities(List.of("gpu", "utility"))
                                 .build());
     }
+
+    @Test
+    void readsTheUmaskAndOmitsTheNameAlias() {
+        InMemoryProject files = InMemoryProject.compose(
+                "services: {web: {image: a, umask: 0027, networks: {default: {use_service_name_alias: false, aliases: [www]}}}}");
+
+        assertThat(files.problems()).isEmpty();
+        var task = files.project().services().get("web").spec().getTask();
+        assertThat(task.getContainer().getLabelsMap()).containsEntry("org.skep.umask", "027");
+        assertThat(task.getNetworks(0).getAliasesList()).containsExactly("www");
+    }
 }

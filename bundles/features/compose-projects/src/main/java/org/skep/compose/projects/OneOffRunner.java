@@ -2,6 +2,7 @@ package org.skep.compose.projects;
 
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.skep.control.status.Goal;
 import org.skep.control.status.ServiceStatus;
 import org.skep.control.status.SlotStatus;
 import org.skep.control.status.TaskStatuses;
+import org.skep.protocol.Names;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.reach.ExecStart;
@@ -46,15 +48,20 @@ public record OneOffRunner(
      * Starts the service's dependencies, and then the command.
      *
      * @param project the service and its dependencies
+     * @param noRecreate whether the dependencies that exist keep their settings
      * @return the command's exit status, or the container's name if the container is detached
      */
-    public Outcome run(Project project, String service, OneOffSpec oneOff) throws InterruptedException {
+    public Outcome run(Project project, String service, OneOffSpec oneOff, boolean noRecreate)
+            throws InterruptedException {
         ProjectDeployer deployer = new ProjectDeployer(loaded, control, imageEngines, features, clock, session);
         Project prepared = deployer.prepare(project, Optional.empty());
         Map<String, Service> dependencies = new LinkedHashMap<>(prepared.services());
         ServiceSpec spec = oneOff.toServiceSpec(dependencies.remove(service).spec(), prepared, session);
         Project required = deployer.retainVolumes(prepared.withServices(dependencies), /* renewed= */ Set.of());
-        List<StackChange> changes = deployer.deploy(project.name(), requiredStack(spec, required), /* prune= */ false);
+        List<StackChange> changes = deployer.deploy(
+                project.name(),
+                requiredStack(spec, noRecreate ? withDeployedSettings(required) : required),
+                /* prune= */ false);
         boolean quiet = false;
         new StackConvergence(control, clock, session, ProjectDeployer.UNTIL_RUNNING)
                 .await(project.name(), deployer.start(changes, /* forceRecreate= */ false), quiet);
@@ -81,6 +88,17 @@ public record OneOffRunner(
         } finally {
             control.services().remove(serviceId);
         }
+    }
+
+    private Project withDeployedSettings(Project project) {
+        Map<String, ServiceSpec> deployed = new HashMap<>();
+        control.services()
+                .ofStack(project.name())
+                .forEach(existing -> deployed.put(Names.of(existing), existing.getSpec()));
+        Map<String, Service> services = new LinkedHashMap<>(project.services());
+        services.replaceAll((_, service) -> service.withSpec(
+                deployed.getOrDefault(service.spec().getAnnotations().getName(), service.spec())));
+        return project.withServices(services);
     }
 
     /** Returns the stack that the command requires: its dependencies, and the volumes that the command mounts. */

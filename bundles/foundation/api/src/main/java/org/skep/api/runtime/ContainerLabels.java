@@ -23,6 +23,9 @@ public final class ContainerLabels {
     /** The ports that the routing mesh and HTTP routes use, separated by commas, for a task with further networks. */
     public static final String INGRESS_PORTS = "org.skep.ingress-ports";
 
+    /** The initial umask of the container's process, as an octal number. */
+    public static final String UMASK = "org.skep.umask";
+
     /** Marks a task that is not replaced when it ends. */
     public static final String ONCE = "org.skep.once";
 

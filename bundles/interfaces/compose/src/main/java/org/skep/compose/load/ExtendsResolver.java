@@ -23,6 +23,7 @@ import org.skep.compose.tree.YamlNode.Scalar;
 final class ExtendsResolver {
 
     private static final String SERVICES = "services";
+    private static final String JOBS = "jobs";
     private static final String EXTENDS_KEY = "extends";
 
     private static final class BaseReference {
@@ -59,22 +60,26 @@ final class ExtendsResolver {
      * @param earlierFiles the merged earlier files, whose services can also be extended
      */
     YamlNode extend(YamlNode document, Optional<YamlNode> earlierFiles) {
+        return extend(extend(document, SERVICES, earlierFiles), JOBS, earlierFiles);
+    }
+
+    private YamlNode extend(YamlNode document, String section, Optional<YamlNode> earlierFiles) {
         Mapping top = (Mapping) document;
-        Map<String, Field> services = services(document);
+        Map<String, Field> services = section(document, section);
         if (services.values().stream()
                 .noneMatch(service -> findExtendsValue(service.value()).isPresent())) {
             return document;
         }
         Map<String, Field> candidates =
                 new HashMap<>(earlierFiles.map(ExtendsResolver::services).orElse(Map.of()));
-        candidates.putAll(services);
+        candidates.putAll(services(document));
         Map<String, Field> extended = new LinkedHashMap<>();
         services.forEach((name, service) -> extended.put(
                 name, new Field(service.keyPosition(), resolve(name, service, candidates, "", new ArrayList<>()))));
-        Field servicesField = top.fields().get(SERVICES);
+        Field servicesField = top.fields().get(section);
         Map<String, Field> fields = new LinkedHashMap<>(top.fields());
         fields.put(
-                SERVICES,
+                section,
                 new Field(
                         servicesField.keyPosition(),
                         new Mapping(
@@ -85,9 +90,15 @@ final class ExtendsResolver {
     }
 
     private static Map<String, Field> services(YamlNode document) {
+        Map<String, Field> all = new HashMap<>(section(document, JOBS));
+        all.putAll(section(document, SERVICES));
+        return all;
+    }
+
+    private static Map<String, Field> section(YamlNode document, String key) {
         return document instanceof Mapping top
-                        && top.fields().containsKey(SERVICES)
-                        && top.fields().get(SERVICES).value() instanceof Mapping services
+                        && top.fields().containsKey(key)
+                        && top.fields().get(key).value() instanceof Mapping services
                 ? services.fields()
                 : Map.of();
     }

@@ -27,14 +27,17 @@ record PathRebaser(String directory) {
     private static final String WILDCARD = "*";
 
     private static final List<List<String>> PATH_KEYS = Stream.of(
-                    "services.*.build.context",
-                    "services.*.build.additional_contexts.*",
-                    "services.*.env_file.path",
-                    "services.*.label_file",
-                    "services.*.volumes.source",
+                    "CONTAINER.build.context",
+                    "CONTAINER.build.additional_contexts.*",
+                    "CONTAINER.env_file.path",
+                    "CONTAINER.label_file",
+                    "CONTAINER.volumes.source",
                     "volumes.*.driver_opts.device",
                     "secrets.*.file",
                     "configs.*.file")
+            .flatMap(path -> Stream.of("services.*", "services.*.pre_start", "jobs.*")
+                    .map(container -> path.replace("CONTAINER", container)))
+            .distinct()
             .map(path -> List.of(path.split("\\.")))
             .toList();
 

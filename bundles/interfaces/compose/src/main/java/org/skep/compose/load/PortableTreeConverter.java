@@ -30,12 +30,14 @@ record PortableTreeConverter(Project project, boolean interpolate) {
 
     Map<String, Object> convert(Map<String, Object> root) {
         Map<String, Object> result = withoutNulls(root);
-        if (result.get("services") instanceof Map<?, ?> services) {
-            Map<String, Object> rewritten = new LinkedHashMap<>();
-            services.forEach((name, service) -> rewritten.put(
-                    name.toString(),
-                    service instanceof Map<?, ?> keys ? convertService(name.toString(), keys) : service));
-            result.put("services", rewritten);
+        for (String section : List.of("services", "jobs")) {
+            if (result.get(section) instanceof Map<?, ?> services) {
+                Map<String, Object> rewritten = new LinkedHashMap<>();
+                services.forEach((name, service) -> rewritten.put(
+                        name.toString(),
+                        service instanceof Map<?, ?> keys ? convertService(name.toString(), keys) : service));
+                result.put(section, rewritten);
+            }
         }
         return result;
     }

@@ -31,7 +31,6 @@ import org.skep.protocol.Mount;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.Placement;
 import org.skep.protocol.PortConfig;
-import org.skep.protocol.PreStartStep;
 import org.skep.protocol.ReplicatedJob;
 import org.skep.protocol.ReplicatedService;
 import org.skep.protocol.ResourceRequirements;
@@ -82,6 +81,7 @@ final class ComposeServiceDraft {
     private final Set<String> hostPortRanges = new LinkedHashSet<>();
     private Optional<ValuePath> hostnamePosition = Optional.empty();
     private Optional<ValuePath> preStartPosition = Optional.empty();
+    private List<ServiceEntry> steps = List.of();
     private String predefinedNetwork = "";
     private String image = "";
 
@@ -201,8 +201,8 @@ final class ComposeServiceDraft {
                 .orElse(Map.of());
     }
 
-    void addPreStartStep(PreStartStep step, ValuePath where) {
-        task().addPreStart(step);
+    void preStart(List<ServiceEntry> entries, ValuePath where) {
+        steps = entries;
         preStartPosition = Optional.of(where);
     }
 
@@ -278,6 +278,11 @@ final class ComposeServiceDraft {
         }
     }
 
+    void setJobLabel(String label, String value) {
+        spec.getAnnotationsBuilder().putLabels(label, value);
+        defaultsToJob = true;
+    }
+
     void replicas(long number) {
         replicas = Optional.of(number);
     }
@@ -335,12 +340,13 @@ final class ComposeServiceDraft {
         });
         setMode(where);
         checkContainerLabels(entry.findPath("labels").orElse(where));
-        preStartPosition.ifPresent(this::dropPreStartOfJob);
+
         if (defaultsToJob && !task().hasRestart()) {
             task().setRestart(ServiceDefaults.RESTART.toBuilder().setCondition(RestartCondition.NONE));
         }
         setSwap(where);
         setNetworks(where, activeServices);
+        preStartPosition.filter(_ -> !steps.isEmpty()).ifPresent(at -> addPreStartSteps(entry, activeServices, at));
         if (project.dialect() == Dialect.STACK && !Set.of("", "always").contains(pullPolicy)) {
             entry.findPath("pull_policy")
                     .orElse(where)
@@ -431,11 +437,20 @@ final class ComposeServiceDraft {
     }
 
     /** Only a stack has jobs. With {@code compose}, a job becomes a replicated service. */
-    private void dropPreStartOfJob(ValuePath where) {
+    private void addPreStartSteps(ServiceEntry entry, Set<String> activeServices, ValuePath where) {
         if (project.dialect() == Dialect.STACK && (spec.hasReplicatedJob() || spec.hasGlobalJob())) {
             where.warn("this key has no effect on a job: run the steps in the job's command instead");
-            task().clearPreStart();
+            return;
         }
+        TaskSpec withoutSteps = task().build();
+        steps.forEach(step -> PreStartKeys.read(step, entry, withoutSteps, merged -> {
+                    ComposeServiceDraft draft = new ComposeServiceDraft(name, project);
+                    draft.aliases.addAll(aliases);
+                    merged.applyTo(draft);
+                    return draft.finish(merged, activeServices)
+                            .map(service -> service.spec().getTask());
+                })
+                .ifPresent(task()::addPreStart));
     }
 
     private void setSwap(ValuePath where) {
@@ -456,7 +471,9 @@ final class ComposeServiceDraft {
         }
         if (networks.isEmpty()) {
             networks.put(
-                    DEFAULT_NETWORK, new NetworkKeys.Attachment(NetworkAttachmentConfig.getDefaultInstance(), where));
+                    DEFAULT_NETWORK,
+                    new NetworkKeys.Attachment(
+                            NetworkAttachmentConfig.getDefaultInstance(), /* hasNameAlias= */ true, where));
         }
         // With "compose", the alias is added when the service is bound to its node.
         List<String> containerAlias = project.dialect() == Dialect.STACK
@@ -470,7 +487,7 @@ final class ComposeServiceDraft {
                         .setTarget(network.spec().getAnnotations().getName())
                         .addAllAliases(aliases)
                         .addAllAliases(containerAlias)
-                        .addAliases(name)
+                        .addAllAliases(attachment.hasNameAlias() ? List.of(name) : List.of())
                         .build())));
         attachments.sort(Comparator.comparing(NetworkAttachmentConfig::getTarget));
         task().addAllNetworks(attachments);

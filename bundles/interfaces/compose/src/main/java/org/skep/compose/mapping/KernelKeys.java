@@ -3,6 +3,8 @@ package org.skep.compose.mapping;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.skep.api.runtime.ContainerLabels;
+import org.skep.compose.schema.FileModeParser;
 import org.skep.compose.schema.KeyTable;
 import org.skep.compose.schema.KeyValueParser;
 import org.skep.compose.schema.MappingParser;
@@ -85,6 +87,12 @@ final class KernelKeys {
                     "GPUs of the task's host: `all` or a list. Requires the admin role. The scheduler does not count GPUs, so"
                             + " select nodes with a constraint."),
             SchemaKey.unsupported("credential_spec", "it applies only to Windows"),
+            SchemaKey.of(
+                    "umask",
+                    new FileModeParser(),
+                    (service, mask) ->
+                            service.container().putLabels(ContainerLabels.UMASK, "0" + Integer.toOctalString(mask)),
+                    "Initial umask, such as `0027`. Requires Docker Engine 29.8."),
             SchemaKey.unsupported("cgroup_parent", SET_BY_ENGINE),
             SchemaKey.unsupported("runtime", SET_BY_ENGINE),
             SchemaKey.unsupported("storage_opt", SET_BY_ENGINE),

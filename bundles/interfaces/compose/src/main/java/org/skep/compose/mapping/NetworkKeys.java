@@ -19,42 +19,51 @@ import org.skep.protocol.NetworkAttachmentConfig;
 final class NetworkKeys {
 
     /** @param where the position of the network's name in the Compose file */
-    record Attachment(NetworkAttachmentConfig config, ValuePath where) {}
+    record Attachment(NetworkAttachmentConfig config, boolean hasNameAlias, ValuePath where) {}
+
+    private static final class AttachmentDraft {
+        private final NetworkAttachmentConfig.Builder config = NetworkAttachmentConfig.newBuilder();
+        private boolean hasNameAlias = true;
+    }
 
     private static final String ASSIGNED_BY_SWARM = "the swarm assigns task addresses";
 
-    private static final KeyTable<NetworkAttachmentConfig.Builder> ATTACHMENT =
-            KeyTable.<NetworkAttachmentConfig.Builder>of(
-                    SchemaKey.of(
-                            "aliases",
-                            StringListParser.INSTANCE,
-                            (network, names) -> network.addAllAliases(names),
-                            "Additional DNS names on this network."),
-                    SchemaKey.of(
-                            "ipv4_address",
-                            ScalarParser.STRING,
-                            (network, address) -> network.addAddresses(address),
-                            "Static IPv4 address, for a service with one task."),
-                    SchemaKey.of(
-                            "ipv6_address",
-                            ScalarParser.STRING,
-                            (network, address) -> network.addAddresses(address),
-                            "Static IPv6 address, for a service with one task."),
-                    SchemaKey.of(
-                            "driver_opts",
-                            KeyValueParser.LABELS,
-                            (network, options) -> network.putAllDriverAttachmentOpts(options),
-                            "Options for the network driver."),
-                    SchemaKey.unsupported("mac_address", ASSIGNED_BY_SWARM),
-                    SchemaKey.unsupported("link_local_ips", ASSIGNED_BY_SWARM),
-                    SchemaKey.unsupported("interface_name", ASSIGNED_BY_SWARM),
-                    SchemaKey.unsupported("priority", ASSIGNED_BY_SWARM),
-                    SchemaKey.unsupported("gw_priority", ASSIGNED_BY_SWARM));
+    private static final KeyTable<AttachmentDraft> ATTACHMENT = KeyTable.<AttachmentDraft>of(
+            SchemaKey.of(
+                    "aliases",
+                    StringListParser.INSTANCE,
+                    (network, names) -> network.config.addAllAliases(names),
+                    "Additional DNS names on this network."),
+            SchemaKey.of(
+                    "use_service_name_alias",
+                    ScalarParser.BOOLEAN,
+                    (network, enabled) -> network.hasNameAlias = enabled,
+                    "If `false`, the service's name in the file does not resolve on this network. The full name, such as `shop_web`, still does."),
+            SchemaKey.of(
+                    "ipv4_address",
+                    ScalarParser.STRING,
+                    (network, address) -> network.config.addAddresses(address),
+                    "Static IPv4 address, for a service with one task."),
+            SchemaKey.of(
+                    "ipv6_address",
+                    ScalarParser.STRING,
+                    (network, address) -> network.config.addAddresses(address),
+                    "Static IPv6 address, for a service with one task."),
+            SchemaKey.of(
+                    "driver_opts",
+                    KeyValueParser.LABELS,
+                    (network, options) -> network.config.putAllDriverAttachmentOpts(options),
+                    "Options for the network driver."),
+            SchemaKey.unsupported("mac_address", ASSIGNED_BY_SWARM),
+            SchemaKey.unsupported("link_local_ips", ASSIGNED_BY_SWARM),
+            SchemaKey.unsupported("interface_name", ASSIGNED_BY_SWARM),
+            SchemaKey.unsupported("priority", ASSIGNED_BY_SWARM),
+            SchemaKey.unsupported("gw_priority", ASSIGNED_BY_SWARM));
 
     private static final ValueParser<Map<String, Attachment>> NETWORKS = new NamedMapParser<>(new MappingParser<>(
             ATTACHMENT,
-            NetworkAttachmentConfig::newBuilder,
-            (network, where) -> Optional.of(new Attachment(network.build(), where))));
+            AttachmentDraft::new,
+            (network, where) -> Optional.of(new Attachment(network.config.build(), network.hasNameAlias, where))));
 
     static final List<SchemaKey<ComposeServiceDraft>> ALL = List.of(
             SchemaKey.of(

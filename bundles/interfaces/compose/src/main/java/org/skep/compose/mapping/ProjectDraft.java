@@ -1,6 +1,8 @@
 package org.skep.compose.mapping;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,6 +62,7 @@ public final class ProjectDraft implements ProjectDeclarations {
     private final Map<String, Declared<ConfigSpec>> configs = new LinkedHashMap<>();
     private final Map<String, ResourceDraft> secretDrafts = new LinkedHashMap<>();
     private final Set<String> buildSecretKeys = new HashSet<>();
+    private final Map<String, ServiceEntry> entries = new LinkedHashMap<>();
     private final Map<String, Service> services = new LinkedHashMap<>();
     private final Set<String> inactiveServiceNames = new HashSet<>();
     /** Whether the files have a {@code services} mapping, valid or not. */
@@ -94,6 +97,7 @@ public final class ProjectDraft implements ProjectDeclarations {
         ProjectKeys.KEYS
                 .read(node, ValuePath.root(node.position(), problems))
                 .ifPresent(applyKeys -> applyKeys.accept(this));
+        buildServices();
         secrets.keySet().removeAll(secretProblems.report(problems, deploying));
         // The swarm does not store a secret that only builds use.
         secrets.keySet().removeIf(key -> buildSecretKeys.contains(key) && !secretProblems.isUsed(key));
@@ -219,17 +223,49 @@ public final class ProjectDraft implements ProjectDeclarations {
         });
     }
 
-    void services(Map<String, ServiceEntry> entries, ValuePath where) {
+    void jobs(Map<String, ServiceEntry> jobs, ValuePath where) {
+        jobs.values().stream()
+                .filter(job -> job.findPath("triggers").isEmpty())
+                .forEach(job -> job.where().error("a job requires triggers, such as manual: true"));
+        entries.putAll(jobs);
+        hasServicesKey |= !jobs.isEmpty();
+    }
+
+    void services(Map<String, ServiceEntry> declared, ValuePath where) {
         hasServicesKey = true;
+        declared.forEach((key, service) -> {
+            service.findPath("triggers").ifPresent(at -> at.error("only an entry of 'jobs' has triggers"));
+            if (entries.put(key, service) != null) {
+                service.where().error("a job has the same name: rename one of them");
+            }
+        });
         if (entries.isEmpty()) {
             where.error("no services are defined");
         }
+    }
+
+    /** With {@code compose}, a job without a schedule is part of the project only for a command that needs the job. */
+    private Set<String> idleJobs() {
+        Set<String> idle = new HashSet<>(entries.keySet());
+        idle.removeIf(key -> dialect == Dialect.STACK || !entries.get(key).isManualJob());
+        Deque<String> needed = new ArrayDeque<>(requestedServices);
+        while (!needed.isEmpty()) {
+            String key = needed.remove();
+            if (idle.remove(key)) {
+                needed.addAll(entries.get(key).dependencies());
+            }
+        }
+        return idle;
+    }
+
+    private void buildServices() {
         Set<String> activeProfiles = new HashSet<>(profiles);
         entries.entrySet().stream()
                 .filter(entry -> requestedServices.contains(entry.getKey()) && !isActive(entry.getValue(), profiles))
                 .forEach(entry -> activeProfiles.addAll(entry.getValue().profiles()));
         Map<String, ServiceEntry> active = new LinkedHashMap<>(entries);
         active.values().removeIf(entry -> !isActive(entry, activeProfiles));
+        active.keySet().removeAll(idleJobs());
         entries.keySet().stream()
                 .filter(key -> !active.containsKey(key))
                 .forEach(key -> inactiveServiceNames.add(SwarmNames.service(name, key)));

@@ -31,6 +31,11 @@ public final class ProjectKeys {
             SchemaKey.of("secrets", TopLevelResourceKeys.SECRETS, ProjectDraft::secrets, "Secrets."),
             SchemaKey.of("configs", TopLevelResourceKeys.CONFIGS, ProjectDraft::configs, "Configs."),
             SchemaKey.withPath(
+                    "jobs",
+                    new NamedMapParser<>(ServiceEntry.JOB_PARSER),
+                    ProjectDraft::jobs,
+                    "On-demand and scheduled jobs. A job has the keys of a service, and `triggers`."),
+            SchemaKey.withPath(
                     "services", new NamedMapParser<>(ServiceEntry.PARSER), ProjectDraft::services, "Services."));
 
     /** Merges whole files. */

@@ -2,6 +2,7 @@ package org.skep.compose.mapping;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.skep.compose.schema.KeyTable;
 import org.skep.compose.schema.StringListParser;
 import org.skep.compose.schema.ValueParser;
@@ -16,7 +17,10 @@ import org.skep.compose.tree.YamlNode.Mapping;
  */
 record ServiceEntry(YamlNode node, ValuePath where) {
 
-    static final ValueParser<ServiceEntry> PARSER = new ValueParser<>() {
+    static final ValueParser<ServiceEntry> PARSER = new Parser(/* isDocumented= */ true);
+    static final ValueParser<ServiceEntry> JOB_PARSER = new Parser(/* isDocumented= */ false);
+
+    private record Parser(boolean isDocumented) implements ValueParser<ServiceEntry> {
 
         @Override
         public YamlNode canonicalize(YamlNode node) {
@@ -30,14 +34,28 @@ record ServiceEntry(YamlNode node, ValuePath where) {
 
         @Override
         public Optional<KeyTable<?>> nestedKeys() {
-            return ServiceKeys.KEYS.nestedKeys();
+            return ServiceKeys.KEYS.nestedKeys().filter(_ -> isDocumented);
         }
 
         @Override
         public Optional<ServiceEntry> read(YamlNode node, ValuePath where) {
             return Optional.of(new ServiceEntry(node, where));
         }
-    };
+    }
+
+    /** Whether this is a job that only a command starts. */
+    boolean isManualJob() {
+        return findValue("triggers")
+                .filter(triggers ->
+                        !(triggers instanceof Mapping keys && keys.fields().containsKey("schedule")))
+                .isPresent();
+    }
+
+    Set<String> dependencies() {
+        return findValue("depends_on").orElse(null) instanceof Mapping others
+                ? others.fields().keySet()
+                : Set.of();
+    }
 
     List<String> profiles() {
         return findValue("profiles")

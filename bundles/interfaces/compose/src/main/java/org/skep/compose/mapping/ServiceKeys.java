@@ -82,6 +82,7 @@ final class ServiceKeys {
             SchemaKey.ignored("develop", "Ignored. Only `docker compose watch` uses it."),
             SchemaKey.unsupported("annotations", "use `labels` instead"),
             PreStartKeys.KEY,
+            JobKeys.KEY,
             SchemaKey.unsupported("post_start", NO_HOOKS),
             SchemaKey.unsupported("pre_stop", NO_HOOKS),
             SchemaKey.unsupported("models", "services can run only images"),

@@ -25,7 +25,7 @@ public record FileModeParser() implements ValueParser<Integer> {
         if (text.matches("0o?[0-7]{1,5}")) {
             return Integer.parseInt(text.replace("o", ""), OCTAL);
         }
-        if (text.matches("[1-9]\\d{0,4}")) {
+        if (text.matches("0|[1-9]\\d{0,4}")) {
             return Integer.parseInt(text);
         }
         throw new ValueException(text, "a file mode", "use an octal number such as 0440");

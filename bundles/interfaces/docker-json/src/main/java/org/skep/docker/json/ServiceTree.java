@@ -55,6 +55,10 @@ public final class ServiceTree {
                 .build();
     }
 
+    static TaskSpec readTask(JsonValue template) {
+        return spec(JsonValue.of(Map.of(TASK_TEMPLATE, template.value()))).getTask();
+    }
+
     /** Returns the state as UpdateStatus spells it, such as {@code rollback_completed}. */
     public static String state(UpdateStatus.UpdateState state) {
         return state.name().toLowerCase(Locale.ROOT);

@@ -22,6 +22,7 @@ import org.skep.protocol.Resources;
 import org.skep.protocol.RestartPolicy;
 import org.skep.protocol.RestartPolicy.RestartCondition;
 import org.skep.protocol.SpreadOver;
+import org.skep.protocol.StepOverrides;
 import org.skep.protocol.TaskSpec;
 
 /**
@@ -88,6 +89,20 @@ public final class TaskFields {
                     NetworkAttachmentConfig::getDriverAttachmentOptsMap,
                     NetworkAttachmentConfig.Builder::putAllDriverAttachmentOpts)
             .form();
+    private static final Form<StepOverrides> OVERRIDES = Shape.of(
+                    StepOverrides::newBuilder, StepOverrides.Builder::build)
+            .put(
+                    "TaskTemplate",
+                    new Form<>(ServiceTree::task, ServiceTree::readTask),
+                    TaskFields::toTask,
+                    TaskFields::setOverrides)
+            .putIfNotEmpty(
+                    "ContainerFields",
+                    Form.TEXTS,
+                    StepOverrides::getContainerFieldsList,
+                    StepOverrides.Builder::addAllContainerFields)
+            .form();
+
     private static final Form<PreStartStep> STEP = Shape.of(PreStartStep::newBuilder, PreStartStep.Builder::build)
             .putIfNotEmpty("Command", Form.TEXTS, PreStartStep::getCommandList, PreStartStep.Builder::addAllCommand)
             .putIfNotEmpty("Image", Form.TEXT, PreStartStep::getImage, PreStartStep.Builder::setImage)
@@ -95,6 +110,12 @@ public final class TaskFields {
             .putIfNotEmpty("Dir", Form.TEXT, PreStartStep::getDir, PreStartStep.Builder::setDir)
             .putIfNotEmpty("Env", Form.TEXTS, PreStartStep::getEnvList, PreStartStep.Builder::addAllEnv)
             .putIfNotEmpty("Privileged", Form.SWITCH, PreStartStep::getPrivileged, PreStartStep.Builder::setPrivileged)
+            .putIfPresent(
+                    "Overrides",
+                    OVERRIDES,
+                    PreStartStep::hasOverrides,
+                    PreStartStep::getOverrides,
+                    PreStartStep.Builder::setOverrides)
             .putIfPresent(
                     "Timeout",
                     Form.DURATION,
@@ -246,6 +267,20 @@ public final class TaskFields {
             PRE_START);
 
     private TaskFields() {}
+
+    private static TaskSpec toTask(StepOverrides overrides) {
+        TaskSpec.Builder task = TaskSpec.newBuilder().setContainer(overrides.getContainer());
+        return (overrides.hasResources() ? task.setResources(overrides.getResources()) : task).build();
+    }
+
+    private static void setOverrides(StepOverrides.Builder overrides, TaskSpec task) {
+        if (task.getContainer().getSerializedSize() > 0) {
+            overrides.setContainer(task.getContainer());
+        }
+        if (task.hasResources()) {
+            overrides.setResources(task.getResources());
+        }
+    }
 
     private static void setPreStart(TaskSpec.Builder task, List<PreStartStep> steps) {
         task.clearPreStart().addAllPreStart(steps);

@@ -69,6 +69,9 @@ public final class ComposeRun implements ShellCommand {
     @Option(names = "--no-deps", description = "Do not start the service's dependencies")
     private boolean noDeps;
 
+    @Option(names = "--no-recreate", description = "Do not recreate dependencies whose settings have changed")
+    private boolean noRecreate;
+
     @Option(names = "--service-ports", description = "Publish the ports of the service")
     private boolean servicePorts;
 
@@ -184,6 +187,6 @@ public final class ComposeRun implements ShellCommand {
                 detach,
                 remove);
         return new OneOffRunner(loaded, control, imageEngines, features, clock, session)
-                .run(new ServiceSelection(List.of(service), noDeps).applyTo(loaded), service, oneOff);
+                .run(new ServiceSelection(List.of(service), noDeps).applyTo(loaded), service, oneOff, noRecreate);
     }
 }

@@ -27,6 +27,7 @@ import org.skep.protocol.TaskSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.rules.Constraint;
+import org.skep.rules.PreStartSpecs;
 import org.skep.rules.SpecsInUse;
 import org.skep.rules.volume.VolumeUse;
 import org.skep.store.TableIndex;
@@ -134,6 +135,13 @@ public record HostAccessPolicy(View view, StackScope scope) {
         }
         if (spec.getPreStartList().stream().anyMatch(PreStartStep::getPrivileged)) {
             return Optional.of("a privileged pre-start step");
+        }
+        Optional<String> ofStep = spec.getPreStartList().stream()
+                .filter(PreStartStep::hasOverrides)
+                .flatMap(step -> findAccess(PreStartSpecs.of(spec, step), nodes).stream())
+                .findFirst();
+        if (ofStep.isPresent()) {
+            return ofStep;
         }
         if (!restrictsOperators()) {
             return Optional.empty();

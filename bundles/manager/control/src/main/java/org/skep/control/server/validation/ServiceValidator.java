@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import org.skep.api.SkepException;
 import org.skep.control.support.ErrorValues;
 import org.skep.protocol.Annotations;
-import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Driver;
+import org.skep.protocol.Mount;
 import org.skep.protocol.PreStartStep;
 import org.skep.protocol.RestartPolicy;
 import org.skep.protocol.ServiceSpec;
@@ -70,15 +70,36 @@ public final class ServiceValidator {
         for (int i = 0; i < task.getPreStartCount(); i++) {
             PreStartStep step = task.getPreStart(i);
             String name = "pre-start step " + (i + 1);
-            if (step.getCommandCount() == 0 && step.getImage().isEmpty()) {
+            if (step.getCommandCount() == 0 && step.getImage().isEmpty() && !step.hasOverrides()) {
                 throw SkepException.user("INVALID_PRE_START", name + " has nothing to run", "specify a command");
             }
             NumberValidator.checkNotNegative("INVALID_PRE_START", name + ": timeout", step.getTimeout());
             try {
-                ContainerSpec container = PreStartSpecs.of(task, step).getContainer();
-                ContainerValidator.check(TaskTemplates.check(spec.getAnnotations(), container));
+                TaskSpec ofStep = PreStartSpecs.of(task, step);
+                ContainerValidator.check(TaskTemplates.check(spec.getAnnotations(), ofStep.getContainer()));
+                ResourceValidator.check(ofStep.getResources());
+                requireVolumesOfService(ofStep, task);
             } catch (SkepException e) {
                 throw SkepException.user(e.code(), name + ": " + e.getMessage(), e.hint());
+            }
+        }
+    }
+
+    /** The rules for access and for data in use look only at the volumes of the service. */
+    private static void requireVolumesOfService(TaskSpec step, TaskSpec service) {
+        for (Mount mount : step.getContainer().getMountsList()) {
+            if (mount.getType() == Mount.Type.VOLUME
+                    && !mount.getSource().isEmpty()
+                    && service.getContainer().getMountsList().stream()
+                            .noneMatch(own -> own.getType() == mount.getType()
+                                    && own.getSource().equals(mount.getSource())
+                                    && own.getVolumeOptions()
+                                            .getDriverConfig()
+                                            .equals(mount.getVolumeOptions().getDriverConfig()))) {
+                throw SkepException.user(
+                        "INVALID_PRE_START",
+                        "the service does not mount volume " + ErrorValues.sanitize(mount.getSource()),
+                        "mount the volume in the service too, for example read-only");
             }
         }
     }

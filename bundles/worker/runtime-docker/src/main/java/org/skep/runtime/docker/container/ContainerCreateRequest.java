@@ -3,11 +3,14 @@ package org.skep.runtime.docker.container;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.skep.api.SkepException;
 import org.skep.api.network.PredefinedNetworks;
@@ -30,6 +33,9 @@ public final class ContainerCreateRequest {
 
     /** Engine 25.0. */
     private static final String START_INTERVAL_API = "1.44";
+
+    /** Engine 29.8. */
+    private static final String UMASK_API = "1.56";
 
     private final TaskDescription task;
     private final UnaryOperator<TaskMount> mountMapper;
@@ -76,6 +82,7 @@ public final class ContainerCreateRequest {
                     .macAddress()
                     .ifPresent(address -> body.put("MacAddress", address));
         }
+        umask().ifPresent(mask -> body.withObjectProperty("HostConfig").put("Umask", mask));
         return body;
     }
 
@@ -115,6 +122,18 @@ public final class ContainerCreateRequest {
                 .toList();
     }
 
+    /** The engine ignores a umask in a request of an earlier version. */
+    String path() {
+        return umask().map(_ -> "/v" + UMASK_API).orElse("") + "/containers/create?name="
+                + URLEncoder.encode(task.name(), StandardCharsets.UTF_8);
+    }
+
+    private Optional<Integer> umask() {
+        return Optional.ofNullable(task.container().labels().get(ContainerLabels.UMASK))
+                .filter(mask -> mask.matches("[0-7]{1,6}"))
+                .map(mask -> Integer.parseInt(mask, 8));
+    }
+
     /** Returns the minimum API versions for the task's settings that older engines would silently ignore. */
     public List<Requirement> requirements() {
         List<Requirement> all = new ArrayList<>();
@@ -124,6 +143,7 @@ public final class ContainerCreateRequest {
                 .isPresent()) {
             all.add(new Requirement(START_INTERVAL_API, "--health-start-interval"));
         }
+        umask().ifPresent(_ -> all.add(new Requirement(UMASK_API, "umask")));
         task.container().mounts().forEach(mount -> all.addAll(new MountMapper(mount).requirements()));
         return all;
     }

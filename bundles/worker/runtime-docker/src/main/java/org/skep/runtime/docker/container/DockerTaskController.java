@@ -257,7 +257,7 @@ public final class DockerTaskController implements TaskController {
         Map<Boolean, List<NetworkConnection>> networksByJoinAtCreation = request.networks().stream()
                 .collect(Collectors.partitioningBy(
                         network -> allAtOnce || network.equals(task.networks().get(0))));
-        String path = "/containers/create?name=" + URLEncoder.encode(task.name(), StandardCharsets.UTF_8);
+
         LogDriver log = logLimiter.apply(task);
         JsonNode body = request.body(networksByJoinAtCreation.get(true), log);
         if (!request.networks().isEmpty()) {
@@ -265,7 +265,7 @@ public final class DockerTaskController implements TaskController {
         }
         List<Path> ownFiles = ownFiles();
         labeler.beforeCreation(ownFiles);
-        String id = createContainer(path, body, imageMounts);
+        String id = createContainer(request.path(), body, imageMounts);
         connect(id, networksByJoinAtCreation.get(false));
         resolverFiles.beforeStart(task, task.id(), id);
         labeler.afterCreation(id, ownFiles);
