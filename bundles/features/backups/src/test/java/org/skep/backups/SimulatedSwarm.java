@@ -102,7 +102,12 @@ public final class SimulatedSwarm implements AutoCloseable {
     /** Some operations read the system clock, which must be behind the simulated clock on every day. */
     private static final Instant START = Instant.parse("2100-01-01T00:00:00Z");
 
+    /** How far the clock of each manager is ahead. The leadership passes from one manager to the next. */
+    private static final List<Duration> CLOCK_ERRORS =
+            List.of(Duration.ZERO, Duration.ofMinutes(-5), Duration.ofSeconds(20));
+
     private final ManualLoops loops = new ManualLoops();
+    private int leader;
     public final TestStore store = new TestStore(loops.clock());
     public final PluginServices<ServiceExtension> serviceExtensions = new PluginServices<>(Duration.ofMinutes(1));
     public final ServiceExtensions extensions = new ServiceExtensions(serviceExtensions);
@@ -211,11 +216,11 @@ public final class SimulatedSwarm implements AutoCloseable {
         leaderShutdown.addAll(
                 List.of(orchestrator::close, allocator::close, scheduler::close, data::close, releases::close));
 
-        FakeLeader leader = new FakeLeader()
+        FakeLeader api = new FakeLeader()
                 .on(
                         ControlGrpc.getRestoreVolumeMethod(),
                         call -> volumeBackups.restore(call.getReference(), call.getSelection()));
-        start(new RestoreController(manager, new StubControl(leader), agents.queries()));
+        start(new RestoreController(manager, new StubControl(api), agents.queries()));
         start(new ExistingDataController(manager, agents.queries()));
         start(new StartedServicesController(manager));
     }
@@ -245,6 +250,9 @@ public final class SimulatedSwarm implements AutoCloseable {
     public void changeLeader() {
         leaderShutdown.forEach(Runnable::run);
         leaderShutdown.clear();
+        Duration before = CLOCK_ERRORS.get(leader);
+        leader = (leader + 1) % CLOCK_ERRORS.size();
+        loops.setBack(before.minus(CLOCK_ERRORS.get(leader)));
         startLeader();
     }
 

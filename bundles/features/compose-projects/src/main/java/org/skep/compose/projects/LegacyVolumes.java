@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
+import org.skep.api.runtime.ContainerLabels;
 import org.skep.api.runtime.NodeImages;
 import org.skep.command.support.stack.ProjectEngine;
 import org.skep.compose.Project;
@@ -16,6 +17,7 @@ import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.Volume;
 
 /**
  * The named volumes, such as {@code shop_db_var_lib_mysql}, in which version 0.6.0 stored the anonymous volumes of a
@@ -30,12 +32,18 @@ record LegacyVolumes(Set<String> names, ProjectEngine engine) {
                 .filter(volume -> !volume.getPendingDelete()
                         && project.name()
                                 .equals(volume.getSpec().getAnnotations().getLabelsOrDefault(Stacks.LABEL, "")))
+                .filter(LegacyVolumes::isUndeclared)
                 .map(Names::of)
                 .collect(Collectors.toCollection(HashSet::new));
         project.volumes()
                 .values()
                 .forEach(volume -> names.remove(volume.spec().getAnnotations().getName()));
         return new LegacyVolumes(Set.copyOf(names), engine);
+    }
+
+    /** Since version 0.7.0, each volume that a project's file declares gets this label. */
+    static boolean isUndeclared(Volume volume) {
+        return !volume.getSpec().getAnnotations().containsLabels(ContainerLabels.PROJECT);
     }
 
     static String name(String service, Mount mount) {

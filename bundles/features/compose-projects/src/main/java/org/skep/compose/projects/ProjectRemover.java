@@ -172,7 +172,8 @@ public record ProjectRemover(ComposeProjects projects, String project, Optional<
         String name = Names.of(volume);
         return file.map(named -> declares(named, name) && isMountedIn(named, name))
                         .orElse(true)
-                || removed.stream().anyMatch(service -> hasAnonymousVolume(service, name));
+                || LegacyVolumes.isUndeclared(volume)
+                        && removed.stream().anyMatch(service -> hasAnonymousVolume(service, name));
     }
 
     private static boolean declares(Project file, String volume) {

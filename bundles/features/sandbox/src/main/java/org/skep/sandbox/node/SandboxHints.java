@@ -31,7 +31,7 @@ public final class SandboxHints implements ErrorHints {
                     ? Optional.of(Sandbox.FILES_HINT)
                     : Optional.empty();
         }
-        return error.code().equals("NO_ENGINE") || error.getMessage().contains("network driver \"overlay\"")
+        return error.code().equals("NO_ENGINE") || error.code().equals("NO_SUCH_DRIVER")
                 ? Optional.of("for images and overlay networks, use " + Sandbox.START_CONTAINERS)
                 : Optional.empty();
     }
