@@ -1,9 +1,9 @@
 package org.skep.control;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
@@ -11,12 +11,12 @@ import org.skep.protocol.control.ListDataRowsRequest;
 import org.skep.protocol.volume.DataRow;
 
 /**
- * Finds the rows of the data table that a deploy adds or changes. Create an instance before the deploy. If the leader
- * cannot provide the table, there are no rows, because the deploy does not depend on the table.
+ * Finds the rows of the data table that a deploy adds or changes. Create an instance before the deploy. The deploy does
+ * not depend on the table, so a failure to read the table is only a warning.
  *
- * @param before empty if the table was not available before the deploy
+ * @param before empty if the table was not available before the deploy, so that all rows count as new
  */
-public record DataChanges(Control control, ListDataRowsRequest selection, Optional<List<DataRow>> before) {
+public record DataChanges(Control control, ListDataRowsRequest selection, List<DataRow> before) {
 
     /** Longer than the leader's wait for nodes that do not respond. */
     private static final long TIMEOUT_SECONDS = 8;
@@ -24,31 +24,27 @@ public record DataChanges(Control control, ListDataRowsRequest selection, Option
     public static DataChanges ofStack(Control control, String stack) {
         ListDataRowsRequest selection =
                 ListDataRowsRequest.newBuilder().setStack(stack).build();
-        return new DataChanges(control, selection, read(control, selection));
+        return new DataChanges(control, selection, read(control, selection, _ -> {}));
     }
 
     public static DataChanges ofService(Control control, String reference) {
-        return new DataChanges(control, select(reference), read(control, select(reference)));
+        return new DataChanges(control, select(reference), read(control, select(reference), _ -> {}));
     }
 
     /** All rows of the service count as new, so this method may be called after the deploy. */
     public static DataChanges ofNewService(Control control, String reference) {
-        return new DataChanges(control, select(reference), Optional.of(List.of()));
+        return new DataChanges(control, select(reference), List.of());
     }
 
     /** Returns all rows of the service, for output that is also useful without the rows. */
     public static List<DataRow> currentRows(Control control, String reference) {
-        return read(control, select(reference)).orElse(List.of());
+        return read(control, select(reference), _ -> {});
     }
 
     /** Reads the table again, and returns the rows that are new or changed. */
-    public List<DataRow> rows() {
-        if (before.isEmpty()) {
-            return List.of();
-        }
-        Set<DataRow> known =
-                before.get().stream().map(DataChanges::withoutNodes).collect(Collectors.toSet());
-        return read(control, selection).orElse(List.of()).stream()
+    public List<DataRow> rows(Consumer<String> warn) {
+        Set<DataRow> known = before.stream().map(DataChanges::withoutNodes).collect(Collectors.toSet());
+        return read(control, selection, warn).stream()
                 .filter(row -> !known.contains(withoutNodes(row)))
                 .toList();
     }
@@ -62,17 +58,20 @@ public record DataChanges(Control control, ListDataRowsRequest selection, Option
         return ListDataRowsRequest.newBuilder().addServices(service).build();
     }
 
-    private static Optional<List<DataRow>> read(Control control, ListDataRowsRequest selection) {
+    private static List<DataRow> read(Control control, ListDataRowsRequest selection, Consumer<String> warn) {
         try {
             LeaderStub leader =
                     new LeaderStub(control.leader().stub().withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS));
-            return Optional.of(new Volumes(leader).data(selection));
+            return new Volumes(leader).data(selection);
         } catch (SkepException e) {
             if (Thread.currentThread().isInterrupted()) {
                 // Ctrl-C must end the command before the deploy.
                 throw e;
             }
-            return e.code().equals(ErrorCodes.NOT_FOUND) ? Optional.of(List.of()) : Optional.empty();
+            if (!e.code().equals(ErrorCodes.NOT_FOUND)) {
+                warn.accept("cannot check what happens to the data: " + e.getMessage() + "; see \"volume data\"");
+            }
+            return List.of();
         }
     }
 }

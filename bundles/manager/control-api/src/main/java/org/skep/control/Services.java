@@ -5,6 +5,8 @@ import static org.skep.control.LeaderStub.reference;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
+import org.skep.api.SkepException;
+import org.skep.protocol.Names;
 import org.skep.protocol.SecretReference;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -96,5 +98,15 @@ public final class Services extends ObjectReader<Service> {
     public void remove(String reference) {
         String id = get(reference).getId();
         api.call(leader -> leader.removeService(reference(id)));
+    }
+
+    /** Returns the leader's warnings about a service after a change. The change has succeeded, so a failure is a warning too. */
+    public List<String> warnings(Service service) {
+        try {
+            return api.call(leader -> leader.getServiceWarnings(LeaderStub.reference(service.getId())))
+                    .getReasonsList();
+        } catch (SkepException e) {
+            return List.of("cannot check service " + Names.of(service) + " for warnings: " + e.getMessage());
+        }
     }
 }

@@ -47,6 +47,7 @@ import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.rules.Revisions;
+import org.skep.rules.ServiceWarnings;
 import org.skep.rules.SpecsInUse;
 import org.skep.stacks.ReleaseUndo.LaterUpdates;
 import org.skep.stacks.StackDeployment.Mode;
@@ -135,7 +136,7 @@ public final class StackOperations implements ControlMethods {
     }
 
     public List<StackChange> deploy(DeployRequest request, boolean dryRun) {
-        return write(
+        List<StackChange> changes = write(
                         request,
                         dryRun,
                         written -> written.checkState(
@@ -143,6 +144,20 @@ public final class StackOperations implements ControlMethods {
                                 /* automatic= */ false,
                                 serviceWriter.clock().instant()))
                 .changes();
+        // Plug-ins cannot be called inside the transaction.
+        return withWarnings(
+                changes,
+                request.spec().getServicesList().stream().flatMap(service -> extensions.warnings(service).stream()));
+    }
+
+    private static List<StackChange> withWarnings(List<StackChange> changes, Stream<String> warnings) {
+        return Stream.concat(
+                        changes.stream(),
+                        warnings.distinct()
+                                .map(text -> StackChange.newBuilder()
+                                        .setWarning(text)
+                                        .build()))
+                .toList();
     }
 
     /** @param check runs at the end of the transaction */
@@ -191,10 +206,15 @@ public final class StackOperations implements ControlMethods {
             StackMembers members = new StackMembers(stack, tx);
             boolean coversWholeStack = request.prune()
                     && members.services().stream().map(Names::of).noneMatch(spec.getKeptServicesList()::contains);
-            StackSpec files = coversWholeStack ? deployed : new StackRevisionBuilder(members).build(deployed);
+            StackSpec current = new RotatedSecrets(members, tx).withCurrentContent(deployed);
+            StackSpec files = coversWholeStack ? current : new StackRevisionBuilder(members).build(current);
             StackValidator.checkSize(stack, files);
             release.deploy(revision(files, request.by(), request.commit()), changes);
-            return check.apply(new ReplacedServices(stack, before, tx, changes));
+            Stream<String> warnings = changes.stream()
+                    .filter(StackChange::hasAfter)
+                    .flatMap(change -> tx.services().get(change.getId()).stream())
+                    .flatMap(new ServiceWarnings(tx)::of);
+            return check.apply(new ReplacedServices(stack, before, tx, withWarnings(changes, warnings)));
         });
     }
 

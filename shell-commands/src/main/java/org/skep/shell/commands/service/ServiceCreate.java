@@ -45,7 +45,6 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskSpec;
 import org.skep.shell.commands.ObjectLookup;
 import org.skep.shell.commands.completion.StrategyNames;
-import org.skep.shell.commands.network.LocalNetworkWarning;
 import org.skep.shell.model.DynamicFlags;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -149,8 +148,8 @@ public final class ServiceCreate implements ShellCommand, DynamicFlags, Validata
                 : draft.build();
         Service service = DeployListener.around(
                 listeners, List.of(spec), session, () -> control.services().create(spec, Requesters.of(session)));
-        LocalNetworkWarning.warn(service, control, session);
-        serviceOptions.warnings(service.getSpec()).forEach(line -> session.err().println("warning: " + line));
+
+        control.services().warnings(service).forEach(line -> session.err().println("warning: " + line));
         session.err().flush();
         return DataNotice.of(session, waitOptions.quiet(), () -> DataChanges.ofNewService(control, service.getId()))
                 .printAfter(() -> waitOptions.printAndWait(

@@ -83,7 +83,7 @@ public final class ServiceRollback implements ShellCommand {
         }
         Outcome outcome = waitOptions.printAndWait(
                 reference, new ServiceConvergence(control, clock, session), service, Goal.ROLLED_BACK);
-        serviceOptions.warnings(service.getSpec()).forEach(line -> session.err().println("warning: " + line));
+        control.services().warnings(service).forEach(line -> session.err().println("warning: " + line));
         session.err().flush();
         return outcome;
     }

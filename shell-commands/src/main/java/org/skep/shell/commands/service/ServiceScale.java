@@ -33,7 +33,6 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.shell.commands.completion.ServiceNames;
-import org.skep.shell.commands.network.LocalNetworkWarning;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -99,7 +98,9 @@ public final class ServiceScale implements ShellCommand, Validatable {
                 }
                 Service service = ConflictRetry.run(() -> scale(scale, session));
                 scaled.add(service);
-                LocalNetworkWarning.warn(service, control, session);
+                control.services()
+                        .warnings(service)
+                        .forEach(line -> session.err().println("warning: " + line));
                 session.out().println(scale.service() + " scaled to " + scale.replicas());
             } catch (SkepException e) {
                 failures.add(e);

@@ -38,7 +38,6 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.shell.commands.completion.ServiceNames;
 import org.skep.shell.commands.completion.StrategyNames;
-import org.skep.shell.commands.network.LocalNetworkWarning;
 import org.skep.shell.model.DynamicFlags;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -122,8 +121,8 @@ public final class ServiceUpdate implements ShellCommand, DynamicFlags, Validata
         for (DeployListener listener : listeners) {
             listener.afterDeploy(List.of(service.getSpec()), session);
         }
-        LocalNetworkWarning.warn(service, control, session);
-        serviceOptions.warnings(service.getSpec()).forEach(line -> session.err().println("warning: " + line));
+
+        control.services().warnings(service).forEach(line -> session.err().println("warning: " + line));
         session.err().flush();
         Goal goal = rollback ? Goal.ROLLED_BACK : Goal.after(service);
         return data.printAfter(() ->

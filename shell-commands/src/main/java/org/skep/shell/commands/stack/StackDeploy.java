@@ -240,18 +240,13 @@ public final class StackDeploy implements ShellCommand, DynamicFlags, Validatabl
                 StackSpecs.of(project, StackImages.withSources(project.name(), services, control, builds)).toBuilder()
                         .setRollbackOnFailure(rollsBack)
                         .build();
-        List<StackChange> changes = dryRun
+        return dryRun
                 ? control.stacks().dryRun(stack, spec, prune)
                 : DeployListener.around(
                         listeners,
                         spec.getServicesList(),
                         session,
                         () -> control.stacks().deploy(stack, spec, prune, Requesters.of(session), commit));
-        spec.getServicesList().stream()
-                .flatMap(service -> serviceOptions.warnings(service).stream())
-                .forEach(line -> session.err().println("warning: " + line));
-        session.err().flush();
-        return changes;
     }
 
     private SwarmBuilds.Reservation reserveImages(Project project) throws InterruptedException {

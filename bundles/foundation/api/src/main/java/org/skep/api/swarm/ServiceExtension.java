@@ -62,8 +62,8 @@ public interface ServiceExtension {
     }
 
     /**
-     * Returns warnings about a valid service that has at least one of the options. Called on the node that runs {@code
-     * service create}, {@code service update} or {@code stack deploy}, after the leader has accepted the change.
+     * Returns warnings about a valid service that has at least one of the options. Called on the leader, after the leader
+     * has accepted a change from any client.
      */
     default List<String> warnings(ServiceDefinition service) {
         return List.of();

@@ -2,7 +2,6 @@ package org.skep.control.plugin;
 
 import java.util.List;
 import org.skep.api.swarm.ServiceOption;
-import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.plugin.DisabledPlugin;
 
 /** The service options that the running plug-ins of this node declare. Available on every node. */
@@ -13,11 +12,6 @@ public interface ServiceOptions {
 
     /** Returns the swarm's disabled plug-ins, whose options are part of {@link #all}. Empty on a worker. */
     default List<DisabledPlugin> disabled() {
-        return List.of();
-    }
-
-    /** Returns the plug-ins' warnings about a service that the leader has accepted. */
-    default List<String> warnings(ServiceSpec spec) {
         return List.of();
     }
 }

@@ -43,7 +43,7 @@ public record DataNotice(Session session, List<DataChanges> changes) {
 
     public void print() {
         List<DataRowText> rows = changes.stream()
-                .flatMap(change -> change.rows().stream())
+                .flatMap(change -> change.rows(warning -> session.err().println("warning: " + warning)).stream())
                 .map(DataRowText::new)
                 .toList();
         if (!rows.isEmpty()) {

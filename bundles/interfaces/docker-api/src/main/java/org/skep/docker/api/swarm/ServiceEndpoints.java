@@ -154,6 +154,7 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
         response.put("ID", service.getId());
         List<String> warnings = new ArrayList<>(DeprecatedNetworks.warnings(json, ServiceSpec.getDefaultInstance())
                 .orElse(List.of()));
+        warnings.addAll(control.services().warnings(service));
         // The volumes of the image are not known yet.
         if (spec.getTask().getContainer().getMountsCount() > 0) {
             warnings.addAll(dataWarnings(DataChanges.ofNewService(control, service.getId())));
@@ -195,6 +196,7 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
             RemovedRoutes.warnings(service.getSpec(), kept).forEach(warnings::add);
             Stacks.takeoverWarning(List.of(service.getSpec()), List.of(kept)).ifPresent(warnings::add);
         }
+        warnings.addAll(control.services().warnings(service));
         warnings.addAll(dataWarnings(data));
         Map<String, Object> response = new HashMap<>();
         response.put("Warnings", warnings.isEmpty() ? null : warnings);
@@ -202,11 +204,13 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
     }
 
     private static List<String> dataWarnings(DataChanges changes) {
-        return changes.rows().stream()
+        List<String> warnings = new ArrayList<>();
+        changes.rows(warnings::add).stream()
                 .map(DataRowText::new)
                 .filter(DataRowText::hasRisk)
                 .map(DataRowText::warning)
-                .toList();
+                .forEach(warnings::add);
+        return warnings;
     }
 
     private void remove(ApiCall call) throws IOException {

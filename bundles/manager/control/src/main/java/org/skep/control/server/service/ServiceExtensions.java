@@ -381,7 +381,7 @@ public final class ServiceExtensions implements ServiceOptions {
         }
     }
 
-    @Override
+    /** Returns the plug-ins' warnings about a service that the leader has accepted. */
     public List<String> warnings(ServiceSpec spec) {
         return extensions.all().stream()
                 .filter(extension -> hasAnyOption(spec, options(extension)))

@@ -41,6 +41,7 @@ import org.skep.rules.Dependents;
 import org.skep.rules.JobVersions;
 import org.skep.rules.OnDemandJobs;
 import org.skep.rules.Revisions;
+import org.skep.rules.ServiceWarnings;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 
@@ -115,10 +116,18 @@ public final class ServiceOperations implements ControlMethods {
                 ControlGrpc.getGetServiceHistoryMethod(),
                 call -> history(call.getReference()),
                 part -> RevisionList.newBuilder().addAllRevisions(part).build());
+        api.addUnary(ControlGrpc.getGetServiceWarningsMethod(), call -> warnings(get(call.getReference())));
         api.addList(
                 ControlGrpc.getExplainServiceMethod(),
                 call -> explain(call.getReference()),
                 part -> ExplanationList.newBuilder().addAllExplanations(part).build());
+    }
+
+    private Explanation warnings(Service service) {
+        return Explanation.newBuilder()
+                .addAllReasons(new ServiceWarnings(store.view()).of(service).toList())
+                .addAllReasons(extensions.warnings(service.getSpec()))
+                .build();
     }
 
     private static OptionalLong revision(RollbackServiceRequest request) {
