@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.skep.api.network.Cidr;
-import org.skep.control.NetworkDescriptions;
+import org.skep.protocol.NetworkDescriptions;
 import org.skep.docker.json.JsonValue;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;

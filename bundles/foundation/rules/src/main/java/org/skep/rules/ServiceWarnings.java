@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.network.NetworkOptions;
 import org.skep.api.network.PredefinedNetworks;
-import org.skep.control.NetworkDescriptions;
+import org.skep.protocol.NetworkDescriptions;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Service;

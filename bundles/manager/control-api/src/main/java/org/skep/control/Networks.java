@@ -1,5 +1,6 @@
 package org.skep.control;
 
+import org.skep.protocol.NetworkDescriptions;
 import static org.skep.control.LeaderStub.reference;
 
 import java.time.Duration;

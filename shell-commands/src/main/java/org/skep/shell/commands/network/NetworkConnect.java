@@ -21,7 +21,7 @@ import org.skep.api.network.ContainerNetworks;
 import org.skep.command.support.completion.NetworkNames;
 import org.skep.command.support.flag.UnsupportedFlags;
 import org.skep.control.Control;
-import org.skep.control.NetworkDescriptions;
+import org.skep.protocol.NetworkDescriptions;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.docker.json.NetworkTree;

@@ -27,7 +27,7 @@ import org.skep.command.support.value.KeyValue;
 import org.skep.command.support.value.LabelConverter;
 import org.skep.command.support.value.ValueErrors;
 import org.skep.control.Control;
-import org.skep.control.NetworkDescriptions;
+import org.skep.protocol.NetworkDescriptions;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.IPAMConfig;

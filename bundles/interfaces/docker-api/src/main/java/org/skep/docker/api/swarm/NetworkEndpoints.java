@@ -17,7 +17,7 @@ import org.skep.api.SkepException;
 import org.skep.api.network.ContainerNetworks;
 import org.skep.api.network.HostRoutes;
 import org.skep.control.Control;
-import org.skep.control.NetworkDescriptions;
+import org.skep.protocol.NetworkDescriptions;
 import org.skep.docker.api.http.ApiCall;
 import org.skep.docker.api.http.ApiRouter;
 import org.skep.docker.api.http.ErrorResponse;

@@ -54,22 +54,18 @@ final class ClusterSpecUpdater {
 
     /** A node that cannot encrypt would lose its connections, or keep serving its tasks on unencrypted host ports. */
     static void checkCanEncrypt(Collection<Node> nodes) {
-        String unable = unableToEncrypt(nodes);
+        String unable = nodes.stream()
+                .filter(node ->
+                        node.getDescription().getNetworking().getPublicKey().isEmpty())
+                .map(Names::of)
+                .sorted()
+                .collect(Collectors.joining(", "));
         if (!unable.isEmpty()) {
             throw SkepException.state(
                     "NO_ENCRYPTION",
                     "cannot encrypt the ingress network: " + unable + " lacks overlay networks or WireGuard",
                     "\"node inspect --pretty\" shows what a host lacks");
         }
-    }
-
-    static String unableToEncrypt(Collection<Node> nodes) {
-        return nodes.stream()
-                .filter(node ->
-                        node.getDescription().getNetworking().getPublicKey().isEmpty())
-                .map(Names::of)
-                .sorted()
-                .collect(Collectors.joining(", "));
     }
 
     private static void checkCaUnchanged(CAConfig current, CAConfig requested) {

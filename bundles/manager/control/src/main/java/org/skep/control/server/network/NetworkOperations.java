@@ -9,7 +9,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.network.NetworkDriver;
 import org.skep.api.network.PredefinedNetworks;
-import org.skep.control.NetworkDescriptions;
+import org.skep.protocol.NetworkDescriptions;
 import org.skep.control.server.ControlMethods;
 import org.skep.control.server.InUseCheck;
 import org.skep.control.server.ManagerDriverRegistry;

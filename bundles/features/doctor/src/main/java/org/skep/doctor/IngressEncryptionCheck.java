@@ -1,4 +1,4 @@
-package org.skep.control.server.cluster;
+package org.skep.doctor;
 
 import java.util.List;
 import org.osgi.service.component.annotations.Activate;
@@ -6,21 +6,27 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.check.Finding;
 import org.skep.api.check.SwarmCheck;
-import org.skep.control.server.ManagerStore;
+import org.skep.control.Control;
+import org.skep.control.Principal;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.protocol.Names;
+import org.skep.protocol.Node;
+import java.util.stream.Collectors;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.NodeStatus;
-import org.skep.store.View;
+
 
 /** Reports an ingress network that is unencrypted without an admin's choice, and the nodes that cannot encrypt. */
 @Component
 public final class IngressEncryptionCheck implements SwarmCheck {
 
-    private final ManagerStore store;
+    private final Control control;
 
     @Activate
-    public IngressEncryptionCheck(@Reference ManagerStore store) {
-        this.store = store;
+    public IngressEncryptionCheck(@Reference Control control) {
+        this.control = control.withDefault(Principal.DAEMON);
     }
 
     @Override
@@ -30,22 +36,27 @@ public final class IngressEncryptionCheck implements SwarmCheck {
 
     @Override
     public List<Finding> run() {
-        return check(store.localView());
-    }
+        try {
+return check(control.clusters().get().getSpec(), control.nodes().list());
+} catch (SkepException e) {
+// Other checks report a missing leader.
+if (e.code().equals(ErrorCodes.NO_LEADER)) {
+return List.of();
+}
+throw e;
+}
+}
 
-    static List<Finding> check(View view) {
-        ClusterSpec spec = view.cluster().map(Cluster::getSpec).orElse(ClusterSpec.getDefaultInstance());
-        String unable = ClusterSpecUpdater.unableToEncrypt(view.nodes().all().stream()
-                .filter(node -> node.getStatus().getState() == NodeStatus.State.READY)
-                .toList());
-        if (spec.getEncryptIngress() && !unable.isEmpty()) {
+static List<Finding> check(ClusterSpec spec, List<Node> nodes) {
+String unable = nodes.stream().filter(node -> node.getStatus().getState() == NodeStatus.State.READY && node.getDescription().getNetworking().getPublicKey().isEmpty()).map(Names::of).sorted().collect(Collectors.joining(", "));
+if (spec.getEncryptIngress() && !unable.isEmpty()) {
             return List.of(
                     Finding.warning(
                             "the ingress network is encrypted, but " + unable + " lacks overlay networks or WireGuard",
                             "Such a node serves no routes or ingress ports, and gets no tasks that have them.",
                             "Install wireguard-tools there and restart skepd, or run \"swarm update --encrypt-ingress=false\"."));
         }
-        long overlayNodes = view.nodes().all().stream()
+        long overlayNodes = nodes.stream()
                 .filter(node -> node.getDescription().getEngine().getPluginsList().stream()
                         .anyMatch(plugin -> plugin.getName().equals("overlay")))
                 .count();

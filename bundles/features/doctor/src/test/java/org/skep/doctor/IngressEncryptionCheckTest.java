@@ -1,4 +1,4 @@
-package org.skep.control.server.cluster;
+package org.skep.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,16 +10,14 @@ import org.skep.protocol.Cluster;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
-import org.skep.store.testing.TestStore;
+import java.util.ArrayList;
 
 class IngressEncryptionCheckTest {
 
     /** Returns the remedies for a swarm with one node for each WireGuard key. */
     private static List<String> check(ClusterSpec.Builder spec, String... keys) {
-        TestStore store = new TestStore(Clock.systemUTC());
-        store.write(tx ->
-                tx.create(Cluster.newBuilder().setId("cluster").setSpec(spec).build()));
-        for (String key : keys) {
+        List<Node> nodes = new ArrayList<>();
+for (String key : keys) {
             Node.Builder node = Node.newBuilder().setId("node" + key);
             node.getStatusBuilder().setState(NodeStatus.State.READY);
             node.getDescriptionBuilder().getNetworkingBuilder().setPublicKey(key);
@@ -28,9 +26,9 @@ class IngressEncryptionCheckTest {
                     .addPluginsBuilder()
                     .setType("Network")
                     .setName("overlay");
-            store.write(tx -> tx.create(node.build()));
+            nodes.add(node.build());
         }
-        return IngressEncryptionCheck.check(store.view()).stream()
+        return IngressEncryptionCheck.check(spec.build(), nodes).stream()
                 .map(Finding::fix)
                 .toList();
     }

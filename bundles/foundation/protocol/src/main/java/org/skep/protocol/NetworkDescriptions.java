@@ -1,13 +1,10 @@
-package org.skep.control;
+package org.skep.protocol;
 
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.skep.api.network.NetworkDescription;
 import org.skep.api.network.NetworkOptions;
-import org.skep.protocol.Network;
-import org.skep.protocol.NetworkSpec;
-import org.skep.protocol.ServiceSpec;
 
 /** Converts network objects to the descriptions that network drivers use. */
 public final class NetworkDescriptions {
