@@ -7,7 +7,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.check.Finding;
 import org.skep.api.check.SwarmCheck;
 import org.skep.control.Control;
-import org.skep.control.Principal;
+import org.skep.control.access.Principal;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.protocol.Names;
