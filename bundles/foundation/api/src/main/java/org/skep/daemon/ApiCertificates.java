@@ -18,9 +18,6 @@ public interface ApiCertificates {
      */
     SSLContext server(Collection<String> names);
 
-    /** Returns the certificate of this node's CA, as PEM. */
-    String caCertificate();
-
     /** Issues a client certificate with the user's name as its common name. The certificate alone grants no access. */
     Issued issue(String user);
 

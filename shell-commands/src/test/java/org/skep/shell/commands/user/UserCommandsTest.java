@@ -158,11 +158,6 @@ class UserCommandsTest {
                 .generateCertificate(new ByteArrayInputStream(CERTIFICATE.getBytes(StandardCharsets.US_ASCII)));
         ApiCertificates certificates = new ApiCertificates() {
             @Override
-            public String caCertificate() {
-                throw new UnsupportedOperationException();
-            }
-
-            @Override
             public SSLContext server(Collection<String> names) {
                 throw new AssertionError("not here");
             }

@@ -1,6 +1,7 @@
 package org.skep.backups.restore;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,8 +11,10 @@ import org.skep.backups.repository.BackupContent;
 import org.skep.backups.repository.Target;
 import org.skep.backups.state.BackupJob;
 import org.skep.backups.state.Retention;
+import org.skep.protocol.Times;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.store.ObjectChange;
+import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.rules.volume.DeletionRules;
 import org.skep.store.inventory.Inventory;
@@ -37,6 +40,7 @@ public record RestoredRetention(BackupContent backup, List<String> lines) {
         List<String> lines = new ArrayList<>();
         if (!newer.isEmpty()) {
             lines.add("  newer backups: " + newer.size() + ", which stay until \"backup-target forget\" names them");
+            backup = holding(backup, Times.instant(newer.getLast().getTime()));
             try {
                 backup = keepingRulesOf(target.open(newer, ""), backup);
             } catch (SkepException e) {
@@ -49,6 +53,23 @@ public record RestoredRetention(BackupContent backup, List<String> lines) {
                 .forEach(settings -> lines.add(
                         "  " + settings.job() + ": " + settings.schedule() + ", retention: " + settings.keep()));
         return new RestoredRetention(backup, lines);
+    }
+
+    /** The restore's own hold ends by the clock of the new leader, which may be behind the time of the newest backup. */
+    private static BackupContent holding(BackupContent backup, Instant newest) {
+        SnapshotHold hold = SnapshotHold.newBuilder()
+                .setStart(Times.timestamp(backup.state().madeAt()))
+                .setEnd(Times.timestamp(newest.plusNanos(1)))
+                .build();
+        return new BackupContent(
+                backup.id(),
+                backup.withObjects(Inventory.of(backup.objects())
+                        .map(object -> object.hasCluster()
+                                ? object.toBuilder()
+                                        .setCluster(
+                                                object.getCluster().toBuilder().addSnapshotHolds(hold))
+                                        .build()
+                                : object)));
     }
 
     static BackupContent keepingRulesOf(BackupContent newest, BackupContent backup) {

@@ -154,11 +154,6 @@ public final class LocalApiCertificates implements ApiCertificates {
     }
 
     @Override
-    public String caCertificate() {
-        return text(Pem.of(List.of(authority().certificate())));
-    }
-
-    @Override
     public Issued issue(String user) {
         return issue(authority(), user, clock.instant());
     }
