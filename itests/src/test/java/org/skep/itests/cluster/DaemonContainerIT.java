@@ -37,7 +37,8 @@ class DaemonContainerIT {
         sh("""
                 docker run -d --name skepd %1$s -v /run:/run -v %2$s:%2$s -v %3$s:%3$s:ro -v %4$s:%4$s:ro -e JAVA_HOME=%4$s \
                 -v /usr:/usr:ro -v /lib:/lib:ro -v /lib64:/lib64:ro -v /etc/alternatives:/etc/alternatives:ro \
-                -v /bin:/bin:ro -e SKEP_STATE_DIR=%2$s/state busybox %3$s/bin/skepd --runtime docker --state-dir %2$s/state""".formatted(options.group(1), host.home(), skep.getParent().getParent(), System.getProperty("java.home")));
+                -v /bin:/bin:ro -e SKEP_STATE_DIR=%2$s/state busybox %3$s/bin/skepd --runtime docker --state-dir %2$s/state \
+                --docker-host unix:///run/docker.sock""".formatted(options.group(1), host.home(), skep.getParent().getParent(), System.getProperty("java.home")));
         String exec = "docker exec -i skepd " + skep + " ";
         eventually(
                 "the daemon responds", () -> host.run("sh", "-c", exec + "info").status() == 0);

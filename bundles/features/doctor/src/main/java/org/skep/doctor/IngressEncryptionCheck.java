@@ -1,22 +1,20 @@
 package org.skep.doctor;
 
 import java.util.List;
+import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.api.check.Finding;
 import org.skep.api.check.SwarmCheck;
 import org.skep.control.Control;
 import org.skep.control.access.Principal;
-import org.skep.api.ErrorCodes;
-import org.skep.api.SkepException;
+import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
-import java.util.stream.Collectors;
-import org.skep.protocol.Cluster;
-import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.NodeStatus;
-
 
 /** Reports an ingress network that is unencrypted without an admin's choice, and the nodes that cannot encrypt. */
 @Component
@@ -37,19 +35,24 @@ public final class IngressEncryptionCheck implements SwarmCheck {
     @Override
     public List<Finding> run() {
         try {
-return check(control.clusters().get().getSpec(), control.nodes().list());
-} catch (SkepException e) {
-// Other checks report a missing leader.
-if (e.code().equals(ErrorCodes.NO_LEADER)) {
-return List.of();
-}
-throw e;
-}
-}
+            return check(control.clusters().get().getSpec(), control.nodes().list());
+        } catch (SkepException e) {
+            // Other checks report a missing leader.
+            if (e.code().equals(ErrorCodes.NO_LEADER)) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
 
-static List<Finding> check(ClusterSpec spec, List<Node> nodes) {
-String unable = nodes.stream().filter(node -> node.getStatus().getState() == NodeStatus.State.READY && node.getDescription().getNetworking().getPublicKey().isEmpty()).map(Names::of).sorted().collect(Collectors.joining(", "));
-if (spec.getEncryptIngress() && !unable.isEmpty()) {
+    static List<Finding> check(ClusterSpec spec, List<Node> nodes) {
+        String unable = nodes.stream()
+                .filter(node -> node.getStatus().getState() == NodeStatus.State.READY
+                        && node.getDescription().getNetworking().getPublicKey().isEmpty())
+                .map(Names::of)
+                .sorted()
+                .collect(Collectors.joining(", "));
+        if (spec.getEncryptIngress() && !unable.isEmpty()) {
             return List.of(
                     Finding.warning(
                             "the ingress network is encrypted, but " + unable + " lacks overlay networks or WireGuard",

@@ -2,22 +2,20 @@ package org.skep.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.skep.api.check.Finding;
-import org.skep.protocol.Cluster;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
-import java.util.ArrayList;
 
 class IngressEncryptionCheckTest {
 
     /** Returns the remedies for a swarm with one node for each WireGuard key. */
     private static List<String> check(ClusterSpec.Builder spec, String... keys) {
         List<Node> nodes = new ArrayList<>();
-for (String key : keys) {
+        for (String key : keys) {
             Node.Builder node = Node.newBuilder().setId("node" + key);
             node.getStatusBuilder().setState(NodeStatus.State.READY);
             node.getDescriptionBuilder().getNetworkingBuilder().setPublicKey(key);

@@ -28,7 +28,11 @@ class ServiceWarningsTest {
     private Service create(String name, String network, String... aliases) {
         Service.Builder service = Service.newBuilder().setId(name);
         service.getSpecBuilder().getAnnotationsBuilder().setName(name);
-        service.getSpecBuilder().getTaskBuilder().addNetworksBuilder().setTarget(network).addAllAliases(List.of(aliases));
+        service.getSpecBuilder()
+                .getTaskBuilder()
+                .addNetworksBuilder()
+                .setTarget(network)
+                .addAllAliases(List.of(aliases));
         store.write(tx -> tx.create(service.build()));
         return service.build();
     }
@@ -43,7 +47,8 @@ class ServiceWarningsTest {
         create("db", "other");
         create("blog_app", "edge", "app");
 
-        assertThat(warnings(create("shop_app", "edge", "web", "db", "app"))).containsExactly("the name web resolves to both shop_app and web");
+        assertThat(warnings(create("shop_app", "edge", "web", "db", "app")))
+                .containsExactly("the name web resolves to both shop_app and web");
     }
 
     @Test
@@ -58,8 +63,12 @@ class ServiceWarningsTest {
     void warnsOnceAboutReplicasOnALocalNetworkUnlessTheyShareANode() {
         Service.Builder service = create("web", "other").toBuilder();
         service.getSpecBuilder().getReplicatedBuilder().setReplicas(2);
-        assertThat(warnings(service.build())).singleElement().asString().startsWith("network other does not span hosts");
-        assertThat(warnings(service.clone().setPreviousSpec(service.getSpec()).build())).isEmpty();
+        assertThat(warnings(service.build()))
+                .singleElement()
+                .asString()
+                .startsWith("network other does not span hosts");
+        assertThat(warnings(service.clone().setPreviousSpec(service.getSpec()).build()))
+                .isEmpty();
 
         service.getSpecBuilder().getTaskBuilder().getPlacementBuilder().addConstraints("node.id==edgenode");
         assertThat(warnings(service.build())).isEmpty();

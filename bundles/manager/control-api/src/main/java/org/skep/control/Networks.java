@@ -1,6 +1,5 @@
 package org.skep.control;
 
-import org.skep.protocol.NetworkDescriptions;
 import static org.skep.control.LeaderStub.reference;
 
 import java.time.Duration;
@@ -20,6 +19,7 @@ import org.skep.api.network.StandaloneNetworks;
 import org.skep.api.util.Threads;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
+import org.skep.protocol.NetworkDescriptions;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.NetworkList;

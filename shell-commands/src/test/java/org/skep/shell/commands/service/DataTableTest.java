@@ -175,15 +175,15 @@ class DataTableTest {
     }
 
     @Test
-    void deploySucceedsWithoutTheTable() {
+    void deploySucceedsWithAWarningWithoutTheTable() {
         control.dataRows = request -> {
             requests.add(request);
             throw SkepException.state(ErrorCodes.NO_LEADER, "leader does not support this request", "");
         };
 
         assertThat(run(update(), "-d", "--force", "web")).isEqualTo("web");
-        assertThat(session.stderr()).isEmpty();
-        assertThat(requests).hasSize(1);
+        assertThat(session.stderr()).startsWith("warning: cannot check what happens to the data: leader does not");
+        assertThat(requests).hasSize(2);
     }
 
     @Test

@@ -19,20 +19,12 @@ class ServiceCreateAndUpdateTest {
     private final ServiceFlagRunner lines = new ServiceFlagRunner();
 
     @Test
-    void warnsAboutLocalNetworkWithMultipleTasks() {
-        networks("front");
-        lines.control.nodes.add(Fakes.node());
-        lines.created("--network", "front", "--replicas", "2", "img");
-        assertThat(lines.session.stderr()).as("no warning with a single host").isEmpty();
+    void printsTheWarningsOfTheLeader() {
+        lines.control.serviceWarnings.add("network front does not span hosts");
 
-        lines.control.nodes.add(Fakes.node("node2aaaaaaaaaaaaaaaaaaaa", "host2", false));
-        lines.created("--network", "front", "img");
-        assertThat(lines.session.stderr()).as("no warning with a single task").isEmpty();
+        lines.created("img");
 
-        lines.created("--network", "front", "--replicas", "2", "img");
-        assertThat(lines.session.stderr())
-                .isEqualTo("warning: network front does not span hosts: only tasks on the same host can reach"
-                        + " each other on it\n");
+        assertThat(lines.session.stderr()).isEqualTo("warning: network front does not span hosts\n");
     }
 
     @Test

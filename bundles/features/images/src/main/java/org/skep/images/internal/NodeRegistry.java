@@ -128,7 +128,8 @@ public final class NodeRegistry implements SwarmRegistry {
 
     @Override
     public String caCertificate() {
-        return certificates.caCertificate();
+        // The service returns the certificate only as one of a client's files.
+        return certificates.issue("registry").files().get("ca.pem");
     }
 
     RegistryCredentials userCredentials(BooleanSupplier isValid) {

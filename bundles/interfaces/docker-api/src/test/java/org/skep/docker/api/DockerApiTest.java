@@ -40,6 +40,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.UpdateChecks;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.DataRowList;
+import org.skep.protocol.control.Explanation;
 import org.skep.protocol.control.Invitation;
 import org.skep.protocol.control.TaskCounts;
 import org.skep.protocol.control.TaskList;
@@ -54,6 +55,7 @@ class DockerApiTest {
     private final List<Service> services = new ArrayList<>(List.of(service("web"), service("db")));
     private final List<String> proxied = new ArrayList<>();
     private final List<DataRow> dataRows = new ArrayList<>();
+    private final List<String> serviceWarnings = new ArrayList<>();
     private final DockerApi api = new DockerApi(control(), swarm(), config(), new MemoryBudget(), engine());
 
     @AfterEach
@@ -106,6 +108,10 @@ class DockerApiTest {
                 ControlGrpc.getListDataRowsMethod(),
                 request -> DataRowList.newBuilder().addAllRows(dataRows).build());
         leader.on(ControlGrpc.getCreateServiceMethod(), request -> service("new"));
+        leader.on(
+                ControlGrpc.getGetServiceWarningsMethod(),
+                request ->
+                        Explanation.newBuilder().addAllReasons(serviceWarnings).build());
         leader.on(ControlGrpc.getRollbackServiceMethod(), request -> {
             dataRows.add(dataRow("added", DataRow.Result.STARTS_EMPTY));
             return service("web");
@@ -310,6 +316,19 @@ class DockerApiTest {
                 .setFailure(failure)
                 .setRemedy("fix it")
                 .build();
+    }
+
+    @Test
+    void createReturnsTheWarningsOfTheLeader() throws IOException {
+        serviceWarnings.add("from a plug-in");
+
+        assertThat(sendRequest(
+                                Role.OPERATOR,
+                                "POST",
+                                "/services/create",
+                                "{\"TaskTemplate\": {\"ContainerSpec\": {\"Image\": \"a\"}}}")
+                        .text())
+                .contains("\"Warnings\":[\"from a plug-in\"]");
     }
 
     @Test

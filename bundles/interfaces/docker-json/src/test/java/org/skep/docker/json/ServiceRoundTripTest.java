@@ -55,6 +55,12 @@ class ServiceRoundTripTest {
         ServiceSpec.Builder any = any(seed, PULL_OPTIONS).generate(ServiceSpec.getDefaultInstance()).toBuilder();
         // Generic resources can only be reserved.
         any.getTaskBuilder().getResourcesBuilder().getLimitsBuilder().clearGeneric();
+        any.getTaskBuilder()
+                .getPreStartBuilderList()
+                .forEach(step -> step.getOverridesBuilder()
+                        .getResourcesBuilder()
+                        .getLimitsBuilder()
+                        .clearGeneric());
         ServiceSpec spec = any.build();
 
         ServiceSpec back = ServiceTree.spec(spec(ServiceTree.of(service(spec))));

@@ -124,6 +124,7 @@ public final class FakeControl extends StubControl {
     public final FakeSecrets secrets = new FakeSecrets();
     public final List<LogMessage> logs = new ArrayList<>();
     public final List<String> logWarnings = new ArrayList<>();
+    public final List<String> serviceWarnings = new ArrayList<>();
     public final List<String> rolledBack = new ArrayList<>();
     public final List<Events.Event> events = new ArrayList<>();
     public final FakeUpgrades upgrades = new FakeUpgrades(leader);
@@ -167,6 +168,10 @@ public final class FakeControl extends StubControl {
     }
 
     private void serveServices() {
+        leader.on(
+                ControlGrpc.getGetServiceWarningsMethod(),
+                request ->
+                        Explanation.newBuilder().addAllReasons(serviceWarnings).build());
         leader.on(ControlGrpc.getCreateServiceMethod(), request -> {
             Service service = Fakes.service(request.getSpec().getAnnotations().getName(), 1).toBuilder()
                     .setSpec(request.getSpec())

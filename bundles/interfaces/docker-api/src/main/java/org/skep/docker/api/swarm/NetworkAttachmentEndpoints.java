@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.network.ContainerNetworks;
-import org.skep.protocol.NetworkDescriptions;
 import org.skep.docker.api.http.ApiCall;
 import org.skep.docker.api.http.ApiRouter;
 import org.skep.docker.api.http.IgnoredFields;
@@ -17,6 +16,7 @@ import org.skep.docker.json.Form;
 import org.skep.docker.json.JsonValue;
 import org.skep.docker.json.NetworkTree;
 import org.skep.protocol.Network;
+import org.skep.protocol.NetworkDescriptions;
 
 /**
  * Handles {@code /networks/.../connect} and {@code disconnect} for this node's containers on swarm networks. The engine
