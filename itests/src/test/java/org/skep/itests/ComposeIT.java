@@ -95,6 +95,42 @@ class ComposeIT {
     }
 
     @Test
+    void runsTheJobsAndStepsOfCurrentComposeFiles() throws IOException {
+        writeFile("step.env", "WORD=step\n");
+        String file = """
+                services:
+                  box:
+                    image: busybox
+                    command: sleep %d
+                    stop_signal: KILL
+                    volumes: ["data:/data:ro"]
+                    pre_start:
+                      - entrypoint: [sh, -c]
+                        command: ["echo $$WORD >/data/word"]
+                        env_file: step.env
+                        volumes: ["data:/data"]
+                jobs:
+                  show:
+                    image: busybox
+                    command: cat /data/word
+                    volumes: ["data:/data:ro"]
+                    depends_on: [box]
+                    triggers: {manual: true}
+                volumes: {data: }
+                """;
+        writeFile("compose.yaml", file.formatted(1000));
+        compose("up", "-d").expectSuccess();
+        assertThat(node.skep("service", "ls", "--format", "{{.Name}}").expectSuccess())
+                .isEqualTo("skeptest_box\n");
+        String box = container("box");
+
+        writeFile("compose.yaml", file.formatted(2000));
+
+        assertThat(compose("run", "--no-recreate", "show").expectSuccess()).isEqualTo("step\n");
+        assertThat(container("box")).isEqualTo(box);
+    }
+
+    @Test
     void replacesOnlyChangedServices() throws IOException {
         writeFile("Dockerfile", "FROM web:v1\n");
         writeFile("compose.yaml", """

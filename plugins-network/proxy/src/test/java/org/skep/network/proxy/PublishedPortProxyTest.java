@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.ServiceReference;
 import org.skep.api.network.NetworkDescription;
 import org.skep.api.network.NetworkDriver;
+import org.skep.api.network.NetworkMap;
 import org.skep.api.network.NetworkMap.Attachment;
 import org.skep.api.network.NetworkMap.Host;
 import org.skep.api.network.NetworkMap.Service;
@@ -209,6 +210,17 @@ class PublishedPortProxyTest {
                 .containsExactly(Map.entry(
                         new PortRoutes.ListenAddress(Protocol.TCP, published),
                         List.of(new InetSocketAddress("127.0.0.2", published))));
+    }
+
+    @Test
+    void reachesNoOtherHostInClearTextIfTheIngressNetworkIsEncrypted() {
+        NetworkDescription ingress = new NetworkDescription(
+                "ingress", "ingress", Map.of("encrypted", ""), Map.of(), List.of(), false, false);
+        networks.put(new NetworkMap.SwarmNetwork(ingress, true, "10.60.0.2/16", 4789));
+        networks.put(new Task("c", "web", "web.c", "", "there", Map.of(), List.of(), true));
+        networks.put(new Service("web", "web", Map.of(), List.of(new PublishedPort(Protocol.TCP, TARGET, published))));
+
+        assertThat(PortRoutes.of(networks.now()).values()).containsExactly(List.of());
     }
 
     @Test

@@ -161,6 +161,19 @@ class AuthorizationTest extends AuthorizationTestBase {
                         task -> task.getContainerBuilder().addCapabilityDrop("ALL")),
                 access("privileges", false, false, AuthorizationTestBase::privileged),
                 access("privileged step", false, false, AuthorizationTestBase::privilegedStep),
+                access(
+                        "a step's bind mount",
+                        true,
+                        false,
+                        task -> task.addPreStartBuilder()
+                                .addCommand("migrate")
+                                .getOverridesBuilder()
+                                .addContainerFields("mounts")
+                                .getContainerBuilder()
+                                .addMountsBuilder()
+                                .setType(Mount.Type.BIND)
+                                .setSource("/etc")
+                                .setTarget("/host")),
                 access("a bind mount", true, false, mount(Mount.Type.BIND, "/etc")),
                 access("the API socket", true, false, mount(Mount.Type.BIND, "/var/run/docker.sock")),
                 access("an admin's bind volume", true, false, mount(Mount.Type.VOLUME, "etc")),

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.runtime.ContainerConfig;
+import org.skep.api.runtime.ContainerLabels;
 import org.skep.api.runtime.HealthCheck;
 import org.skep.api.runtime.HostAccess;
 import org.skep.api.runtime.KernelSettings;
@@ -277,6 +278,16 @@ class ContainerFlagsTest {
                         .on(NODE)))
                 .isInstanceOf(SkepException.class)
                 .hasMessageStartingWith("--health-start-interval needs a newer Docker Engine than 20.10");
+    }
+
+    @Test
+    void requestsAUmaskWithTheApiVersionThatHasIt() {
+        ContainerCreateRequest request =
+                new ContainerCreateRequest(TaskBuilder.of(shell("true").labels(Map.of(ContainerLabels.UMASK, "027")))
+                        .on(NODE));
+
+        assertThat(request.requirements()).containsExactly(new EngineGateway.Requirement("1.56", "umask"));
+        assertThat(request.path()).startsWith("/v1.56/containers/create");
     }
 
     @Test

@@ -99,6 +99,20 @@ class ServiceValidatorTest {
                         s -> s.getTaskBuilder().getRestartBuilder().setConditionValue(9)),
                 bad("empty step", "INVALID_PRE_START", "step 1 has nothing to run", ServiceValidatorTest::step),
                 bad("step directory", "INVALID_ARGUMENT", "step 1: working", ServiceValidatorTest::relativeStep),
+                bad(
+                        "volume of only a step",
+                        "INVALID_PRE_START",
+                        "the service does not mount volume other",
+                        s -> s.getTaskBuilder()
+                                .addPreStartBuilder()
+                                .addCommand("migrate")
+                                .getOverridesBuilder()
+                                .addContainerFields("mounts")
+                                .getContainerBuilder()
+                                .addMountsBuilder()
+                                .setType(Mount.Type.VOLUME)
+                                .setSource("other")
+                                .setTarget("/other")),
                 bad("job with step", "INVALID_PRE_START", "jobs may not", ServiceValidatorTest::jobWithStep),
                 bad("too large", "TOO_LARGE", "262144", s -> container(s).addArgs("a".repeat(1 << 20))),
                 bad(

@@ -123,7 +123,7 @@ public final class ContainerCreateRequest {
     }
 
     /** The engine ignores a umask in a request of an earlier version. */
-    String path() {
+    public String path() {
         return umask().map(_ -> "/v" + UMASK_API).orElse("") + "/containers/create?name="
                 + URLEncoder.encode(task.name(), StandardCharsets.UTF_8);
     }
