@@ -6,7 +6,6 @@ import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.StoredContent;
 import org.skep.control.server.content.write.ContentWriter;
 import org.skep.protocol.SecretSpec;
-import org.skep.protocol.stack.StackSpec;
 import org.skep.store.Transaction;
 
 /** Keeps the result of {@code secret update}, such as the replacement of a leaked key, until the secret's file changes. */
@@ -45,15 +44,6 @@ record RotatedSecrets(StackMembers members, Transaction tx) {
         reader().version(versionId)
                 .filter(version -> version.rotatedFrom() != origin)
                 .ifPresent(version -> tx.update(ContentKind.SECRET.write().apply(version.withRotatedFrom(origin))));
-    }
-
-    /** Returns a deployed stack with the content in effect, so that no rollback to its revision undoes a rotation. */
-    StackSpec withCurrentContent(StackSpec deployed) {
-        StackSpec.Builder current = deployed.toBuilder();
-        current.getSecretsBuilderList()
-                .forEach(secret ->
-                        find(secret.build()).map(reader()::newest).ifPresent(newest -> secret.setData(newest.data())));
-        return current.build();
     }
 
     private Optional<StoredContent> find(SecretSpec secret) {

@@ -294,7 +294,9 @@ public final class StackDeployment {
                 .map(old -> change.toBuilder()
                         .setWarning(noun + " " + change.getName() + " returns to the content of version " + old.number()
                                 + ", which undoes version " + newestFirst.get(1).number()
-                                + "; to keep a change of \"" + noun + " update\", also change the source")
+                                + (noun.equals("config")
+                                        ? "; to keep a change of \"config update\", also change the source"
+                                        : ""))
                         .build())
                 .orElse(change);
     }

@@ -206,8 +206,7 @@ public final class StackOperations implements ControlMethods {
             StackMembers members = new StackMembers(stack, tx);
             boolean coversWholeStack = request.prune()
                     && members.services().stream().map(Names::of).noneMatch(spec.getKeptServicesList()::contains);
-            StackSpec current = new RotatedSecrets(members, tx).withCurrentContent(deployed);
-            StackSpec files = coversWholeStack ? current : new StackRevisionBuilder(members).build(current);
+            StackSpec files = coversWholeStack ? deployed : new StackRevisionBuilder(members).build(deployed);
             StackValidator.checkSize(stack, files);
             release.deploy(revision(files, request.by(), request.commit()), changes);
             Stream<String> warnings = changes.stream()

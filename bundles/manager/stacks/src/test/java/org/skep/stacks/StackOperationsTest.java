@@ -12,6 +12,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.control.Stacks;
 import org.skep.control.server.ManagerFixture;
 import org.skep.control.server.content.ContentKind;
@@ -569,6 +571,32 @@ class StackOperationsTest {
         assertThat(deployKey("leaked")).as("a file that has changed again").isEqualTo("leaked");
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1})
+    void rollbackAfterARotationAndAnUnchangedDeployUndoesOnlyTheLastRelease(long revision) {
+        SecretSpec.Builder file =
+                SecretSpec.newBuilder().setAnnotations(named("shop_key")).setData(ByteString.copyFromUtf8("leaked"));
+        deploy(shop().toBuilder().addSecrets(file).build());
+        StackSpec.Builder second = shop().toBuilder().addSecrets(file);
+        second.getServicesBuilder(0).getTaskBuilder().getContainerBuilder().addEnv("RELEASE=2");
+        deploy(second.build());
+        ContentOperations<Secret, SecretSpec> secrets = ContentOperations.secrets(manager.access);
+        secrets.update(UpdateContentRequest.newBuilder()
+                .setId(secrets.get("shop_key").getId())
+                .setAfter(1)
+                .setData(ByteString.copyFromUtf8("rotated"))
+                .build());
+
+        deploy(second.build());
+
+        assertThat(stacks.history("shop")).hasSize(2);
+        stacks.rollback("shop", revision, ANN, false);
+        assertThat(manager.store.view().services().all())
+                .noneMatch(service ->
+                        service.getSpec().getTask().getContainer().getEnvList().contains("RELEASE=2"));
+        assertThat(newestKey()).isEqualTo("rotated");
+    }
+
     /** Returns the secret's content after the deploy. */
     private String deployKey(String file) {
         deploy(shop().toBuilder()
@@ -576,6 +604,10 @@ class StackOperationsTest {
                         .setAnnotations(named("shop_key"))
                         .setData(ByteString.copyFromUtf8(file)))
                 .build());
+        return newestKey();
+    }
+
+    private String newestKey() {
         ContentReader<?> secrets = new ContentReader<>(ContentKind.SECRET, manager.store.view());
         return secrets.newest(secrets.find("shop_key")).data().toStringUtf8();
     }
