@@ -8,6 +8,9 @@ public final class Names {
     /** The label whose value is the name of an object's stack. */
     public static final String STACK_LABEL = "com.docker.stack.namespace";
 
+    /** Marks the service of {@code compose run}. */
+    public static final String ONE_OFF_LABEL = "com.docker.compose.oneoff";
+
     private Names() {}
 
     /** Returns the name of the object's stack, if the object belongs to a stack. */

@@ -31,7 +31,7 @@ public record Stacks(LeaderStub api) {
     public static final String IMAGE_LABEL = "com.docker.stack.image";
 
     /** The label of a service that runs a one-off command. Such a service is not part of the stack's specification. */
-    public static final String ONE_OFF_LABEL = "com.docker.compose.oneoff";
+    public static final String ONE_OFF_LABEL = Names.ONE_OFF_LABEL;
 
     /** Returns the name of an object's stack; empty if the object belongs to no stack. */
     public static String nameOf(Annotations object) {

@@ -41,6 +41,19 @@ class ImageVolumeRecordsTest extends StackFixture {
     }
 
     @Test
+    void sourceRemembersAServiceThatHasNoTasksLeft() {
+        start(db("db", WRITER));
+        assertThat(task("db").getUsedTargetsList()).isEmpty();
+        run("service rm app_db");
+        world.time.advance(10);
+
+        apply(db("db", WRITER) + db("other", WRITER));
+
+        assertThat(task("db").getUsedTargetsList()).containsExactly("/files");
+        assertThat(task("other").getUsedTargetsList()).isEmpty();
+    }
+
+    @Test
     void volumeThatNoTaskWritesDoesNotCount() {
         start(db("db", READER));
 

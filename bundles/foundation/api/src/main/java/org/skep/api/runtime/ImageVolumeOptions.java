@@ -10,8 +10,8 @@ import java.util.Set;
  * @param inherited the names of the replica's existing volumes, by target
  * @param sourceTargets the targets of the task's mounts that also store the image's empty volumes below those targets
  * @param nestedTargets the targets of the image's volumes that such a mount stores even if the image has files there
- * @param usedTargets the targets of the mounts with which an earlier task of the replica has run
- * @param usedVolumes the targets at which an earlier task of the replica has had an anonymous volume. Any other new
+ * @param usedTargets the targets of the mounts with which an earlier task of the service has run
+ * @param usedVolumes the targets at which an earlier task of the service has had an anonymous volume. Any other new
  *     volume must not hide files of a mount in {@code usedTargets}.
  */
 public record ImageVolumeOptions(

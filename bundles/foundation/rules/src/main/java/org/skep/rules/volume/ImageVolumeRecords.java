@@ -2,10 +2,15 @@ package org.skep.rules.volume;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.skep.protocol.AnonymousVolume;
+import org.skep.protocol.CoveredDirectories;
 import org.skep.protocol.HostPaths;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
@@ -31,6 +36,13 @@ public final class ImageVolumeRecords {
                     .map(directory -> target(source) + "/" + directory)
                     .toList();
             result.addAllNestedVolumes(nested);
+            if (isRegular(task) && source.volume().containsCovered(Sources.serviceName(task))) {
+                result.addUsedTargets(target(source));
+                source.volume()
+                        .getCoveredOrThrow(Sources.serviceName(task))
+                        .getPathsList()
+                        .forEach(directory -> result.addCoveredTargets(target(source) + "/" + directory));
+            }
             if (source.mount().getReadonly() && (!nested.isEmpty() || hasWriter(source, view))) {
                 result.addWrittenTargets(target(source));
             }
@@ -63,6 +75,14 @@ public final class ImageVolumeRecords {
                                     source.volume(),
                                     target.substring(target(source).length() + 1)));
         }
+        if (isRegular(task) && task.getStatus().getReportsAnonymousVolumes()) {
+            task.getSpec()
+                    .getContainer()
+                    .getMountsList()
+                    .forEach(mount -> new VolumeUse(tx)
+                            .record(task, mount)
+                            .ifPresent(volume -> recordCovered(tx, task, mount, volume)));
+        }
         TaskState state = task.getStatus().getState();
         for (Mount mount : task.getSpec().getContainer().getMountsList()) {
             if (!mount.getReadonly() && (state == TaskState.RUNNING || state == TaskState.COMPLETE)) {
@@ -74,6 +94,31 @@ public final class ImageVolumeRecords {
                         .ifPresent(volume -> SourceRecords.store(
                                 tx, volume.toBuilder().setWritten(true).build()));
             }
+        }
+    }
+
+    /** A step can have another image than its service, and each one-off command has a new name. */
+    private static boolean isRegular(Task task) {
+        return !PreStartSteps.isStep(task) && !task.getServiceAnnotations().containsLabels(Names.ONE_OFF_LABEL);
+    }
+
+    /** The record outlasts the service's tasks, so that a stopped or removed service gets no volume that hides its files. */
+    private static void recordCovered(Transaction tx, Task task, Mount mount, Volume volume) {
+        String service = Sources.serviceName(task);
+        String prefix = HostPaths.normalize(mount.getTarget()) + "/";
+        Set<String> paths = new TreeSet<>(volume.getCoveredOrDefault(service, CoveredDirectories.getDefaultInstance())
+                .getPathsList());
+        task.getStatus().getAnonymousVolumesList().stream()
+                .map(AnonymousVolume::getTarget)
+                .filter(target -> target.startsWith(prefix))
+                .forEach(target -> paths.add(target.substring(prefix.length())));
+        Volume changed = volume.toBuilder()
+                .putCovered(
+                        service,
+                        CoveredDirectories.newBuilder().addAllPaths(paths).build())
+                .build();
+        if (!changed.equals(volume)) {
+            SourceRecords.store(tx, changed);
         }
     }
 

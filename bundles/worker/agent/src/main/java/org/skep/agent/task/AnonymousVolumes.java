@@ -97,10 +97,12 @@ record AnonymousVolumes(WorkerTask record) {
                         .collect(Collectors.toSet()),
                 Set.copyOf(task.getNestedVolumesList()),
                 mounts().stream()
-                        .filter(mount -> record.getUsedMountsList().contains(describe(mount)))
+                        .filter(mount -> task.getUsedTargetsList().contains(target(mount))
+                                || record.getUsedMountsList().contains(describe(mount)))
                         .map(AnonymousVolumes::target)
                         .collect(Collectors.toSet()),
-                Set.copyOf(record.getUsedVolumeTargetsList()));
+                Stream.concat(record.getUsedVolumeTargetsList().stream(), task.getCoveredTargetsList().stream())
+                        .collect(Collectors.toSet()));
     }
 
     /** Records the mounts of a prepared task for its successors. */

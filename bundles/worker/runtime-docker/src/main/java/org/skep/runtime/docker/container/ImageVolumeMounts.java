@@ -57,13 +57,13 @@ final class ImageVolumeMounts {
                 inherited.put(target, options.inherited().get(target));
             } else {
                 Path parent = nearestMount(container, Path.of(target));
-                if (sources.containsKey(parent.toString())) {
-                    Optional<TaskMount> mount = inSource(container, parent, Path.of(target));
-                    if (mount.isPresent()) {
-                        nested.put(target, mount.get());
-                    } else {
-                        requireNoHiddenFiles(container, parent, Path.of(target));
-                    }
+                Optional<TaskMount> mount = sources.containsKey(parent.toString())
+                        ? inSource(container, parent, Path.of(target))
+                        : Optional.empty();
+                if (mount.isPresent()) {
+                    nested.put(target, mount.get());
+                } else {
+                    requireNoHiddenFiles(container, parent, Path.of(target));
                 }
             }
         }
@@ -91,10 +91,16 @@ final class ImageVolumeMounts {
 
     private void requireNoHiddenFiles(ContainerVolumes container, Path parent, Path target)
             throws InterruptedException {
-        TaskMount source = sources.get(parent.toString());
-        if (options.usedTargets().contains(parent.toString())
+        // Below files that no task writes, an image's volume hides no data.
+        Optional<TaskMount> used = task.container().mounts().stream()
+                .filter(mount -> ContainerVolumes.normalize(mount.target()).equals(parent.toString())
+                        && options.usedTargets().contains(parent.toString()))
+                .filter(mount ->
+                        sources.containsKey(parent.toString()) || mount.volume().isPresent() && !mount.readOnly())
+                .findFirst();
+        if (used.isPresent()
                 && !options.usedVolumes().contains(target.toString())
-                && probe.sourceHasFiles(task, container.imageId(), source, parent.relativize(target))) {
+                && probe.sourceHasFiles(task, container.imageId(), used.get(), parent.relativize(target))) {
             throw SkepException.state(
                     "VOLUME_HIDES_FILES",
                     "the image's new VOLUME " + target + " would hide the files that the mount at " + parent
