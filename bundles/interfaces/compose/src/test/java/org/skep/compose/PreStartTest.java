@@ -51,13 +51,13 @@ class PreStartTest {
     @Test
     void stepInheritsFromItsServiceEvenWithItsOwnImage() {
         PreStartStep step = steps(withKeys(
-                                "user: app, working_dir: /app, entrypoint: [init], pre_start: [{image: tools, command: a}]")
+                                "user: app, group_add: [adm], working_dir: /app, entrypoint: [init], pre_start: [{image: tools, command: a}]")
                         .project())
                 .getFirst();
 
         assertThat(step.getUser()).isEqualTo("app");
         assertThat(step.getDir()).isEqualTo("/app");
-        assertThat(step.getOverrides().getContainerFieldsList()).containsExactly("command");
+        assertThat(step.getOverrides().getContainerFieldsList()).containsExactly("command", "groups");
         assertThat(step.getOverrides().getContainer().getCommandList()).containsExactly("init");
     }
 

@@ -35,6 +35,9 @@ record StepDifferences(TaskSpec step, TaskSpec service, Predicate<String> hasKey
     private StepOverrides overrides(boolean privileged) {
         ContainerSpec own = step.getContainer();
         ContainerSpec.Builder inherited = service.getContainer().toBuilder().clearCommand();
+        if (hasKey.test("image")) {
+            inherited.clearGroups();
+        }
         if (privileged) {
             inherited.getHostBuilder().setPrivileged(true);
         }
