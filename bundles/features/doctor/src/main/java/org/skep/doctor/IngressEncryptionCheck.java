@@ -57,7 +57,7 @@ public final class IngressEncryptionCheck implements SwarmCheck {
                     Finding.warning(
                             "the ingress network is encrypted, but " + unable + " lacks overlay networks or WireGuard",
                             "Such a node serves no routes or ingress ports, and gets no tasks that have them.",
-                            "Install wireguard-tools there and restart skepd, or run \"swarm update --encrypt-ingress=false\"."));
+                            "Install what \"node inspect --pretty\" names there and restart skepd, or run \"swarm update --encrypt-ingress=false\"."));
         }
         long overlayNodes = nodes.stream()
                 .filter(node -> node.getDescription().getEngine().getPluginsList().stream()

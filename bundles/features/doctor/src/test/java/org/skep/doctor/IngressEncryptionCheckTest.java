@@ -49,6 +49,6 @@ class IngressEncryptionCheckTest {
         assertThat(check(ClusterSpec.newBuilder().setEncryptIngress(true), "a", ""))
                 .singleElement()
                 .asString()
-                .startsWith("Install wireguard-tools");
+                .startsWith("Install what");
     }
 }

@@ -205,7 +205,7 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
         for (String subnet : options.proxyProtocolPeers()) {
             text.append("    tcp-request connection expect-proxy layer4 if { src " + subnet + " }\n");
         }
-        return text + "    monitor-uri /.skep/health\n";
+        return text + "    monitor-uri /.skep/health\n" + (options.healthy() ? "" : "    monitor fail if TRUE\n");
     }
 
     /** The kernel drops datagrams that the daemon does not read, so the proxy never waits for the daemon. */

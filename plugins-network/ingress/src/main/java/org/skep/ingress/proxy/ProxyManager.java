@@ -46,6 +46,7 @@ import org.skep.api.swarm.NodeResources;
 import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.Watch;
+import org.skep.api.util.ChildProcess;
 import org.skep.api.util.Threads;
 import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.route.CanarySplit;
@@ -344,8 +345,15 @@ public final class ProxyManager implements HostNetworking, Departure, DisableLis
     /** Returns a problem that affects only some routes. */
     private Optional<String> serve(ProxySettings selected, NetworkMap map) throws IOException, InterruptedException {
         Map<String, Site> current = sites;
-        ProxyInputs.Common common =
-                new ProxyInputs.Common(selected, map, sourceAddress(), splits, passwords, maintenance);
+        ProxyInputs.Common common = new ProxyInputs.Common(
+                selected,
+                map,
+                sourceAddress()
+                        .filter(_ -> !map.encryptsIngress()
+                                || ChildProcess.find("wg").isPresent()),
+                splits,
+                passwords,
+                maintenance);
         clientSignature = Optional.of(ClientSignature.of(files()));
         Map<String, HostCertificate> available = new HashMap<>(temporaryCertificates);
         available.putAll(certificates);
@@ -375,7 +383,8 @@ public final class ProxyManager implements HostNetworking, Departure, DisableLis
         Optional<String> loginProblem = logins.serve(haproxy(), passwords);
         return unreachable
                 .map(service ->
-                        "cannot reach the tasks of service " + service + ", because this host has no overlay networks")
+                        "cannot reach the tasks of service " + service + ", because this host has no overlay networks"
+                                + (map.encryptsIngress() ? " with WireGuard" : ""))
                 .or(() -> loginProblem)
                 .or(() -> logProblem);
     }

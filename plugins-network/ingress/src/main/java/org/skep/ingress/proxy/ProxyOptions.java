@@ -13,6 +13,7 @@ import org.skep.ingress.traffic.LogReceiver;
  * @param limitedPools the pools of the routes with {@code max-body}
  * @param dashboard the address and port of this node's dashboard; empty if the dashboard has no fixed port
  * @param publishAddress the only address to listen on; empty for all addresses
+ * @param healthy false if this node cannot reach any task
  */
 record ProxyOptions(
         int httpPort,
@@ -23,7 +24,8 @@ record ProxyOptions(
         List<Integer> stripDepths,
         SortedSet<String> limitedPools,
         String dashboard,
-        Optional<String> publishAddress) {
+        Optional<String> publishAddress,
+        boolean healthy) {
 
     /** Nodes on one machine have the same HTTP port, so each needs its own address for the log. */
     InetSocketAddress logAddress() {

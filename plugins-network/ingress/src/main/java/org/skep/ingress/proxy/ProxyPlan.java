@@ -157,7 +157,8 @@ final class ProxyPlan {
                 stripDepths.entries().values().stream().sorted().toList(),
                 new TreeSet<>(limitedPools.entries().keySet()),
                 dashboard,
-                publishAddress);
+                publishAddress,
+                inputs.common().source().isPresent() || !inputs.common().map().encryptsIngress());
     }
 
     /**

@@ -50,6 +50,7 @@ abstract class HaproxyFixture {
     final Map<String, List<Site.Binding>> bindings = new TreeMap<>();
     final Map<String, HostCertificate> certificates = new HashMap<>();
     final Map<String, NetworkMap.Task> tasks = new HashMap<>();
+    final Map<String, NetworkMap.SwarmNetwork> networks = new HashMap<>();
     private final ProxyPlan plan = newPlan();
     List<String> trustedProxies = List.of();
     List<String> proxyProtocolPeers = List.of();
@@ -109,7 +110,8 @@ abstract class HaproxyFixture {
                 sites.put(host, new Site(host, all.get(0).route().tls().orElse(Tls.OFF), all)));
         String loopback = InetAddress.getLoopbackAddress().getHostAddress();
         NetworkMap.Host host = new NetworkMap.Host("node", "node", loopback, Map.of(), "");
-        NetworkMap map = new NetworkMap("node", Map.of(), Map.of("node", host), Map.of(), Map.copyOf(tasks));
+        NetworkMap map =
+                new NetworkMap("node", Map.copyOf(networks), Map.of("node", host), Map.of(), Map.copyOf(tasks));
         ProxySettings settings = new ProxySettings(
                 httpPort, httpsPort, trustedProxies, proxyProtocolPeers, clientIpHeader, THUMBPRINT, true, List.of());
         ProxyInputs.Common common =

@@ -17,11 +17,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.api.network.NetworkDescription;
+import org.skep.api.network.NetworkMap;
 import org.skep.api.testing.Eventually;
 import org.skep.api.testing.Requires;
 import org.skep.ingress.route.RouteParser;
@@ -44,6 +47,17 @@ class HaproxyTest extends HaproxyFixture {
         assertThat(get("www.a.test", "/x?q")).contains(" 308 ", "location: https://a.test/www/x?q");
         assertThat(get("b.test", "/")).startsWith("HTTP/1.1 404 ");
         assertThat(get("b.test", "/.skep/health")).startsWith("HTTP/1.1 200 ");
+    }
+
+    @Test
+    void nodeThatCannotUseTheEncryptedIngressNetworkIsNotHealthy() throws Exception {
+        NetworkDescription ingress = new NetworkDescription(
+                "ingress", "ingress", Map.of("encrypted", ""), Map.of(), List.of(), false, false);
+        networks.put("ingress", new NetworkMap.SwarmNetwork(ingress, true, "10.60.0.2/16", 4789));
+        route("web", "a.test:80");
+        apply();
+
+        assertThat(get("a.test", "/.skep/health")).startsWith("HTTP/1.1 503 ");
     }
 
     @Test

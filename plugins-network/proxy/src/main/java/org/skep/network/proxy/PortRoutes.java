@@ -11,7 +11,6 @@ import org.skep.api.network.NetworkMap;
 import org.skep.api.network.NetworkMap.Host;
 import org.skep.api.network.NetworkMap.Service;
 import org.skep.api.network.NetworkMap.Task;
-import org.skep.api.network.NetworkOptions;
 import org.skep.api.runtime.PublishedPort;
 import org.skep.api.runtime.PublishedPort.Protocol;
 
@@ -101,7 +100,7 @@ final class PortRoutes {
         if (hostPort.isEmpty() && direct) {
             return address(map, task).map(address -> new InetSocketAddress(address, port.target()));
         }
-        if (isEncrypted(map) && !task.nodeId().equals(map.nodeId())) {
+        if (map.encryptsIngress() && !task.nodeId().equals(map.nodeId())) {
             // The connection to the other host would be in clear text.
             return Optional.empty();
         }
@@ -109,12 +108,6 @@ final class PortRoutes {
         // where the proxy would connect to itself.
         return hostPort.or(() -> task.nodeId().equals(map.nodeId()) ? Optional.empty() : Optional.of(port.published()))
                 .map(portNumber -> new InetSocketAddress(host.dataAddress(), portNumber));
-    }
-
-    private static boolean isEncrypted(NetworkMap map) {
-        return map.networks().values().stream()
-                .anyMatch(network ->
-                        network.ingress() && network.description().options().containsKey(NetworkOptions.ENCRYPTED));
     }
 
     /** Returns the task's address on the ingress network. */

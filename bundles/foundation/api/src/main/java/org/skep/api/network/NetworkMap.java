@@ -27,6 +27,13 @@ public record NetworkMap(
     /** The maps are not copied, and must not be modified afterwards. */
     public NetworkMap {}
 
+    /** Returns whether only hosts with WireGuard may send the traffic of routes and published ports to other hosts. */
+    public boolean encryptsIngress() {
+        return networks.values().stream()
+                .anyMatch(network ->
+                        network.ingress() && network.description().options().containsKey(NetworkOptions.ENCRYPTED));
+    }
+
     /**
      * An overlay network.
      *

@@ -132,6 +132,12 @@ public enum NodeFilter {
         String explain(TaskRequirements requirements, String nodes) {
             return "no WireGuard for encrypted networks on " + nodes;
         }
+
+        @Override
+        Optional<String> cause(PlacementNode info, TaskRequirements requirements) {
+            return Optional.of(info.node().getDescription().getNetworking().getObstacle())
+                    .filter(obstacle -> !obstacle.isEmpty());
+        }
     },
 
     FILES(Dependency.NODE) {

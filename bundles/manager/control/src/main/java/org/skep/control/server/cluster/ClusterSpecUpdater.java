@@ -64,7 +64,7 @@ final class ClusterSpecUpdater {
             throw SkepException.state(
                     "NO_ENCRYPTION",
                     "cannot encrypt the ingress network: " + unable + " lacks overlay networks or WireGuard",
-                    "\"node inspect --pretty\" shows what a host lacks");
+                    "\"node inspect --pretty\" shows what a host lacks; remove a former node with \"node rm\"");
         }
     }
 
