@@ -71,6 +71,7 @@ public final class StackDeployment {
     private final RollbackWriter rollbackWriter;
     private final Requester by;
     private final List<StackChange> changes = new ArrayList<>();
+    private boolean keepsRotations;
     /** Deferred updates that give new secret and config versions to all but the named services. */
     private final Map<String, BiConsumer<Mode, Set<String>>> contentUpdates = new LinkedHashMap<>();
 
@@ -103,6 +104,12 @@ public final class StackDeployment {
         this.tx = tx;
         this.serviceWriter = serviceWriter;
         this.by = by;
+    }
+
+    /** A restore does not call this, because the restored data may need the secrets of its time. */
+    StackDeployment keepingRotations() {
+        keepsRotations = true;
+        return this;
     }
 
     public List<StackChange> changes() {
@@ -304,24 +311,21 @@ public final class StackDeployment {
     private void deployContents(StackSpec spec, Mode mode) {
         Optional<List<ServiceSpec>> restored =
                 Optional.of(spec.getServicesList()).filter(any -> mode == Mode.ROLLBACK);
-        RotatedSecrets rotated = new RotatedSecrets(members, tx);
         for (SecretSpec secret : spec.getSecretsList()) {
             String name = secret.getAnnotations().getName();
-            if (mode != Mode.ROLLBACK && rotated.keep(secret)) {
+            if (keepsRotations && new RotatedSecrets(members, tx).keep(secret)) {
                 addChange(change(Action.NONE, "secret", name)
-                        .setWarning("secret " + name
-                                + " keeps the content from \"secret update\", because its file has not changed")
+                        .setWarning(
+                                "secret " + name
+                                        + " keeps its content, because \"secret update\" has replaced the content of its file; to return to that content, use \"secret update\" again")
                         .build());
             } else {
-                long origin = mode == Mode.ROLLBACK ? rotated.origin(secret) : 0;
-                rotated.mark(
-                        deployContent(
-                                ContentKind.SECRET,
-                                secret.getAnnotations(),
-                                secret.getData(),
-                                secret.getTemplating(),
-                                restored),
-                        origin);
+                deployContent(
+                        ContentKind.SECRET,
+                        secret.getAnnotations(),
+                        secret.getData(),
+                        secret.getTemplating(),
+                        restored);
             }
         }
         spec.getConfigsList()

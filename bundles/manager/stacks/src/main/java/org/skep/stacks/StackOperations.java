@@ -197,6 +197,7 @@ public final class StackOperations implements ControlMethods {
                                     .sum()
                             - before.stream().mapToLong(HeapCost::of).sum());
             List<StackChange> changes = new StackDeployment(stack, tx, serviceWriter, request.by())
+                    .keepingRotations()
                     .apply(
                             prepared,
                             deployed,
@@ -343,6 +344,7 @@ public final class StackOperations implements ControlMethods {
                     new ReleaseWriter(stack, tx, serviceWriter.clock().instant());
             List<Service> before = new StackMembers(stack, tx).services();
             List<StackChange> changes = new StackDeployment(stack, tx, serviceWriter, by, plan.completedJobs())
+                    .keepingRotations()
                     .apply(prepared, spec, removed, Mode.ROLLBACK);
             release.rollBack(revision(plan.files(), by, plan.commit()).setRollbackTo(plan.revision()), changes);
             List<StackChange> all = Stream.of(changes, plan.notes(), restorable.warnings())

@@ -553,7 +553,7 @@ class StackOperationsTest {
     }
 
     @Test
-    void deployKeepsARotatedSecretUntilItsFileChanges() {
+    void neitherADeployNorARollbackBringsBackARotatedSecret() {
         deployKey("leaked");
         ContentOperations<Secret, SecretSpec> secrets = ContentOperations.secrets(manager.access);
         // More rotations than a secret keeps versions.
@@ -568,7 +568,15 @@ class StackOperationsTest {
         assertThat(deployKey("leaked")).isEqualTo("rotated7");
         assertThat(deployKey("leaked")).isEqualTo("rotated7");
         assertThat(deployKey("rotated7")).isEqualTo("rotated7");
-        assertThat(deployKey("leaked")).as("a file that has changed again").isEqualTo("leaked");
+        assertThat(deployKey("leaked")).as("an old copy of the file").isEqualTo("rotated7");
+        assertThat(deployKey("new")).isEqualTo("new");
+
+        for (StackRevision revision : stacks.history("shop").reversed()) {
+            stacks.rollback("shop", revision.getNumber(), ANN, false);
+            assertThat(newestKey())
+                    .as("after a rollback to %s", revision.getNumber())
+                    .isNotEqualTo("leaked");
+        }
     }
 
     @ParameterizedTest

@@ -1,8 +1,7 @@
 package org.skep.simulation.release;
 
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -37,8 +36,8 @@ final class ReleaseModel {
     private Facts released = Facts.NONE;
     private boolean rollbackOnFailure;
 
-    /** For each content from {@code secret update}, the content of the file that was deployed before. */
-    private final Map<String, String> rotatedFrom = new HashMap<>();
+    /** The contents that {@code secret update} has replaced. */
+    private final Set<String> replacedSecrets = new HashSet<>();
 
     /** Whether {@code web} was rolled back since the newest release began. */
     private boolean aborted;
@@ -59,20 +58,13 @@ final class ReleaseModel {
         return before.agrees(Set.of(Key.IMAGE, Key.TOKEN, Key.STEP, Key.TASK_CONFIG), after);
     }
 
-    void rotateSecret(String value) {
-        String before = serving.get(Key.SECRET);
-        rotatedFrom.put(value, rotatedFrom.getOrDefault(before, before));
+    void rotateSecret() {
+        replacedSecrets.add(serving.get(Key.SECRET));
     }
 
-    /** A file that has the rotated content ends the rotation. */
-    void acceptFiles(Facts files) {
-        rotatedFrom.remove(files.get(Key.SECRET));
-    }
-
-    /** A secret keeps the content from a command while its file is unchanged. */
     Facts afterDeploy(Facts files, boolean prune) {
         String secret = serving.get(Key.SECRET);
-        Facts kept = files.get(Key.SECRET).equals(rotatedFrom.get(secret))
+        Facts kept = replacedSecrets.contains(files.get(Key.SECRET))
                 ? files.with(Key.SECRET, secret).with(Key.TASK_SECRET, secret)
                 : files;
         return kept.with(

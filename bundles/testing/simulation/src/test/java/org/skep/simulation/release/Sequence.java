@@ -231,7 +231,7 @@ final class Sequence implements AutoCloseable {
                 () -> changes.addAll(
                         shop.deploy(user, ShopFiles.stack(files).setRollbackOnFailure(rollback), prune, commit)))) {
             deployed.add(files);
-            model.acceptFiles(files);
+
             // A deploy that changes nothing may begin a release, and must do so after a failure.
             if (!next.equals(model.declared())
                     || model.paused
@@ -357,7 +357,7 @@ final class Sequence implements AutoCloseable {
                 false,
                 () -> shop.updateContent(user, methods, ShopFiles.name(content), value))) {
             if (content == Key.SECRET) {
-                model.rotateSecret(value);
+                model.rotateSecret();
             }
             model.serving = model.serving.with(content, value);
             model.change(inTasks, value);

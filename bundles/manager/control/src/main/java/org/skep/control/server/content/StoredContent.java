@@ -64,7 +64,7 @@ public record StoredContent(
                         .setName(first.name())
                         .setRollbackTo(rollbackTo)
                         .setRestrictedAuthor(content.hasRestrictedAuthor())
-                        .setRotatedFrom(content.rotatedFrom())
+                        .addAllReplaced(version.getReplacedList())
                         .build(),
                 false);
     }
@@ -83,14 +83,8 @@ public record StoredContent(
         return new StoredContent(id, meta, annotations, data, templating, marked, internal);
     }
 
-    /** Returns the number of the deployed version that commands have replaced with this content; 0 if there is none. */
-    public long rotatedFrom() {
-        return version.getRotatedFrom();
-    }
-
-    public StoredContent withRotatedFrom(long number) {
-        ContentVersion marked = version.toBuilder().setRotatedFrom(number).build();
-        return new StoredContent(id, meta, annotations, data, templating, marked, internal);
+    public StoredContent withVersion(ContentVersion other) {
+        return new StoredContent(id, meta, annotations, data, templating, other, internal);
     }
 
     public StoredContent withLabels(Map<String, String> labels) {

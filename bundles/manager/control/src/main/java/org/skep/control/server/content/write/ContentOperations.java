@@ -24,6 +24,7 @@ import org.skep.protocol.control.ContentUpdate;
 import org.skep.protocol.control.RelabelRequest;
 import org.skep.protocol.control.UpdateContentRequest;
 import org.skep.rpc.ProposedId;
+import org.skep.rules.ReplacedContents;
 import org.skep.rules.SpecsInUse;
 import org.skep.store.View;
 
@@ -99,19 +100,22 @@ public record ContentOperations<T extends Message, S>(
             if (newest.number() != request.getAfter()) {
                 throw ControlErrors.outOfSequence(kind.noun(), firstVersion.name());
             }
-            long deployed = newest.rotatedFrom() == 0 ? newest.number() : newest.rotatedFrom();
             StoredContent next;
             if (request.hasRollbackTo()) {
                 StoredContent target = target(writer.contents(), firstVersion, request.getRollbackTo());
-                next = writer.update(firstVersion, target.withRotatedFrom(deployed), target.number());
+                next = writer.update(firstVersion, target, target.number());
             } else {
                 ContentValidator.checkData(kind, firstVersion.name(), request.getData(), newest.templating());
                 next = writer.update(
                         firstVersion,
-                        newest.withData(request.getData())
-                                .withRestrictedAuthor(false)
-                                .withRotatedFrom(deployed),
+                        newest.withData(request.getData()).withRestrictedAuthor(false),
                         /* rollbackTo= */ 0);
+            }
+            if (kind.equals(ContentKind.SECRET) && next.number() > newest.number()) {
+                StoredContent written = writer.contents().newest(firstVersion);
+                tx.update(kind.write()
+                        .apply(written.withVersion(new ReplacedContents(firstVersion.id(), written.version())
+                                .record(newest.data(), written.data()))));
             }
             ContentUpdate.Builder result = writer.updateServices(
                     firstVersion, request.getBy(), all -> true, all -> true, request.hasRollbackTo());

@@ -154,11 +154,7 @@ public record ContentWriter<T extends Message>(ContentKind<T> kind, Transaction 
         }
         Set<String> used = usedVersionIds(Dependents.Target.ofContent(first.name()));
         for (StoredContent version : versions.subList(RETAINED_VERSIONS, versions.size())) {
-            if (used.contains(version.id())
-                    || kind.equals(ContentKind.SECRET)
-                            && versions.stream()
-                                    .limit(RETAINED_VERSIONS)
-                                    .anyMatch(kept -> kept.rotatedFrom() == version.number())) {
+            if (used.contains(version.id())) {
                 continue;
             }
             if (version.id().equals(first.id())) {
