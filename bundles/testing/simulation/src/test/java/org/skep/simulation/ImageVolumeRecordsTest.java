@@ -47,9 +47,17 @@ class ImageVolumeRecordsTest extends StackFixture {
         run("service rm app_db");
         world.time.advance(10);
 
+        apply(db("renamed", WRITER));
+
+        assertThat(task("renamed").getUsedTargetsList()).containsExactly("/files");
+    }
+
+    @Test
+    void sourceDoesNotCountTheUseByAnotherService() {
+        start(db("db", WRITER));
+
         apply(db("db", WRITER) + db("other", WRITER));
 
-        assertThat(task("db").getUsedTargetsList()).containsExactly("/files");
         assertThat(task("other").getUsedTargetsList()).isEmpty();
     }
 

@@ -2,12 +2,14 @@ package org.skep.rules.volume;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.skep.protocol.AnonymousVolume;
 import org.skep.protocol.CoveredDirectories;
 import org.skep.protocol.HostPaths;
+import org.skep.protocol.ImageName;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.PreStartSteps;
@@ -36,11 +38,12 @@ public final class ImageVolumeRecords {
                     .map(directory -> target(source) + "/" + directory)
                     .toList();
             result.addAllNestedVolumes(nested);
-            if (isRegular(task) && source.volume().containsCovered(Sources.serviceName(task))) {
+            List<CoveredDirectories> uses = earlierUses(task, source.volume(), view);
+            if (!uses.isEmpty()) {
                 result.addUsedTargets(target(source));
-                source.volume()
-                        .getCoveredOrThrow(Sources.serviceName(task))
-                        .getPathsList()
+                uses.stream()
+                        .flatMap(use -> use.getPathsList().stream())
+                        .distinct()
                         .forEach(directory -> result.addCoveredTargets(target(source) + "/" + directory));
             }
             if (source.mount().getReadonly() && (!nested.isEmpty() || hasWriter(source, view))) {
@@ -95,6 +98,29 @@ public final class ImageVolumeRecords {
                                 tx, volume.toBuilder().setWritten(true).build()));
             }
         }
+    }
+
+    /** A new service succeeds the removed services, as in a rename. A step with another image has no earlier use. */
+    private static List<CoveredDirectories> earlierUses(Task task, Volume volume, View view) {
+        if (PreStartSteps.isStep(task)
+                && view.services()
+                        .get(task.getServiceId())
+                        .filter(service -> ImageName.tagged(service.getSpec()
+                                        .getTask()
+                                        .getContainer()
+                                        .getImage())
+                                .equals(ImageName.tagged(
+                                        task.getSpec().getContainer().getImage())))
+                        .isEmpty()) {
+            return List.of();
+        }
+        String service = Sources.serviceName(task);
+        return volume.getCoveredMap().entrySet().stream()
+                .filter(use -> volume.containsCovered(service)
+                        ? use.getKey().equals(service)
+                        : view.services().named(use.getKey()).isEmpty())
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     /** A step can have another image than its service, and each one-off command has a new name. */
