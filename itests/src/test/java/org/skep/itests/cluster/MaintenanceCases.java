@@ -130,6 +130,10 @@ abstract class MaintenanceCases extends SharedSwarmCases {
         List<String> programs = List.of("rsync", "restic", "haproxy", "nft");
         dropOverlayTraffic(host);
         try {
+            assertThat(findings(via, 1)).containsPattern("error network-paths " + host + ": .* not over UDP port 4790");
+            swarm.skep("swarm update --encrypt-ingress=false");
+            SwarmFixture.eventually(
+                    "the check uses the port of VXLAN", () -> findings(via, 1).contains("not over UDP port 4789"));
             assertThat(findings(via, 1)).containsPattern("error network-paths " + host + ": .* not over UDP port 4789");
             host.run("nft", "flush chain inet test in; add rule inet test in udp dport 4789 meta length gt 1400 drop")
                     .expectSuccess();
@@ -150,6 +154,9 @@ abstract class MaintenanceCases extends SharedSwarmCases {
             programs.forEach(program -> host.run("sh", "-c", "umount $(readlink -f $(command -v $0))", program));
             host.run("nft", "delete table inet test");
             host.skep("bundle start org.skep.metrics");
+            SwarmFixture.eventually(
+                    "all hosts can encrypt",
+                    () -> via.skep("swarm update --encrypt-ingress").status() == 0);
         }
     }
 

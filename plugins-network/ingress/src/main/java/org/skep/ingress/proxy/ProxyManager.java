@@ -46,7 +46,6 @@ import org.skep.api.swarm.NodeResources;
 import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.Watch;
-import org.skep.api.util.ChildProcess;
 import org.skep.api.util.Threads;
 import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.route.CanarySplit;
@@ -96,9 +95,14 @@ public final class ProxyManager implements HostNetworking, Departure, DisableLis
     private volatile List<Maintenance> maintenance;
     private volatile Map<String, CanarySplit> splits;
     private volatile Optional<String> driverSource = Optional.empty();
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    private volatile List<HostNetworking> hostNetworking = List.of();
+
     private volatile Optional<NetworkMap> appliedMap = Optional.empty();
     private volatile Optional<ClientSignature> clientSignature = Optional.empty();
     private volatile boolean departed;
+    private volatile boolean driverRuns;
     private volatile boolean starting = true;
     private volatile Collection<Server> remoteServers = List.of();
     private volatile List<String> warnings = List.of();
@@ -170,6 +174,7 @@ public final class ProxyManager implements HostNetworking, Departure, DisableLis
     void bindOverlay(ServiceReference<NetworkDriver> driver) {
         if (driver.getProperty(NetworkDriver.SOURCE_ADDRESS) instanceof String address) {
             driverSource = Optional.of(address);
+            driverRuns = true;
         }
         // Do not start the thread before the component is active.
         if (settings != null) {
@@ -178,6 +183,7 @@ public final class ProxyManager implements HostNetworking, Departure, DisableLis
     }
 
     void unbindOverlay(ServiceReference<NetworkDriver> driver) {
+        driverRuns = false;
         // Keep the source address, because overlay networks keep working while their driver is stopped.
     }
 
@@ -348,9 +354,7 @@ public final class ProxyManager implements HostNetworking, Departure, DisableLis
         ProxyInputs.Common common = new ProxyInputs.Common(
                 selected,
                 map,
-                sourceAddress()
-                        .filter(_ -> !map.encryptsIngress()
-                                || ChildProcess.find("wg").isPresent()),
+                lacksEncryption(map) ? Optional.empty() : sourceAddress(),
                 splits,
                 passwords,
                 maintenance);
@@ -400,6 +404,23 @@ public final class ProxyManager implements HostNetworking, Departure, DisableLis
             haproxy().stop();
         }
         return Optional.empty();
+    }
+
+    /** The map has no key while the driver is stopped or has just started, although the tunnel works. */
+    private boolean lacksEncryption(NetworkMap map) throws InterruptedException {
+        NetworkMap.Host self = map.hosts().get(map.nodeId());
+        if (!map.encryptsIngress()
+                || !driverRuns
+                || self == null
+                || !self.publicKey().isEmpty()) {
+            return false;
+        }
+        for (HostNetworking host : hostNetworking) {
+            if (host.canEncrypt()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Saves the address, because the driver may start later than this component after a restart of the daemon. */
