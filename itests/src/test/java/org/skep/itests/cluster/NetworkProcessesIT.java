@@ -26,6 +26,8 @@ class NetworkProcessesIT {
         hosts.get(1).skepd().options("--runtime", "docker");
         hosts.get(2).skepd().options("--runtime", "process");
         swarm = SwarmFixture.of(List.of(hosts.get(1)), List.of(hosts.get(2)));
+        // A node with the process runtime cannot encrypt.
+        swarm.skep("swarm update --encrypt-ingress=false");
     }
 
     @Test

@@ -351,13 +351,8 @@ public final class ProxyManager implements HostNetworking, Departure, DisableLis
     /** Returns a problem that affects only some routes. */
     private Optional<String> serve(ProxySettings selected, NetworkMap map) throws IOException, InterruptedException {
         Map<String, Site> current = sites;
-        ProxyInputs.Common common = new ProxyInputs.Common(
-                selected,
-                map,
-                lacksEncryption(map) ? Optional.empty() : sourceAddress(),
-                splits,
-                passwords,
-                maintenance);
+        ProxyInputs.Common common =
+                new ProxyInputs.Common(selected, map, sourceAddress(map), splits, passwords, maintenance);
         clientSignature = Optional.of(ClientSignature.of(files()));
         Map<String, HostCertificate> available = new HashMap<>(temporaryCertificates);
         available.putAll(certificates);
@@ -424,7 +419,7 @@ public final class ProxyManager implements HostNetworking, Departure, DisableLis
     }
 
     /** Saves the address, because the driver may start later than this component after a restart of the daemon. */
-    private Optional<String> sourceAddress() throws IOException {
+    private Optional<String> sourceAddress(NetworkMap map) throws IOException, InterruptedException {
         files().create();
         Path file = files().sourceAddress();
         Optional<String> saved = Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
@@ -432,7 +427,7 @@ public final class ProxyManager implements HostNetworking, Departure, DisableLis
         if (current.isPresent() && !current.equals(saved)) {
             DurableFile.write(file, current.get().getBytes(StandardCharsets.UTF_8));
         }
-        return current.or(() -> saved);
+        return lacksEncryption(map) ? Optional.empty() : current.or(() -> saved);
     }
 
     private ProxyFiles files() {

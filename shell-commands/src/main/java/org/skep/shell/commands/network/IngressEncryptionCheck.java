@@ -1,4 +1,4 @@
-package org.skep.doctor;
+package org.skep.shell.commands.network;
 
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,4 +1,4 @@
-package org.skep.doctor;
+package org.skep.shell.commands.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
