@@ -17,7 +17,6 @@ import org.skep.command.support.service.WaitOptions;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.control.plugin.ServiceOptions;
 import org.skep.control.status.Goal;
 import org.skep.protocol.Service;
 import org.skep.shell.commands.completion.RevisionNumbers;
@@ -56,17 +55,15 @@ public final class ServiceRollback implements ShellCommand {
     private WaitOptions waitOptions = new WaitOptions();
 
     private final Control control;
-    private final ServiceOptions serviceOptions;
     private final InstantSource clock;
 
     @Activate
-    public ServiceRollback(@Reference Control control, @Reference ServiceOptions serviceOptions) {
-        this(control, serviceOptions, InstantSource.system());
+    public ServiceRollback(@Reference Control control) {
+        this(control, InstantSource.system());
     }
 
-    ServiceRollback(Control control, ServiceOptions serviceOptions, InstantSource clock) {
+    ServiceRollback(Control control, InstantSource clock) {
         this.control = control;
-        this.serviceOptions = serviceOptions;
         this.clock = clock;
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.InstantSource;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.control.testing.CommandRunner;
@@ -80,20 +79,11 @@ class ServiceHistoryTest {
     @Test
     void rollsBackToRevision() {
         CommandRunner.run(
-                new ServiceRollback(control, List::of, InstantSource.fixed(Fakes.NOW)),
-                session,
-                "-d",
-                "web",
-                "--to",
-                "2");
+                new ServiceRollback(control, InstantSource.fixed(Fakes.NOW)), session, "-d", "web", "--to", "2");
 
         assertThat(control.rolledBack).containsExactly(control.services.get(0).getId() + " to 2");
         assertThatThrownBy(() -> CommandRunner.run(
-                        new ServiceRollback(control, List::of, InstantSource.fixed(Fakes.NOW)),
-                        session,
-                        "web",
-                        "--to",
-                        "0"))
+                        new ServiceRollback(control, InstantSource.fixed(Fakes.NOW)), session, "web", "--to", "0"))
                 .hasMessageContaining("'0' is not a revision: use a number that \"service history\" lists");
     }
 }

@@ -352,7 +352,7 @@ class ServiceListsTest {
         Instant[] now = {Fakes.NOW};
         control.following(
                 () -> now[0] = now[0].plusSeconds(1), List.of(Fakes.serviceStatus(Fakes.NOW, Fakes.service("web", 0))));
-        CommandRunner.run(new ServiceRollback(control, List::of, () -> now[0]), session, "web");
+        CommandRunner.run(new ServiceRollback(control, () -> now[0]), session, "web");
         assertThat(control.rolledBack).containsExactly(web.getId());
         assertThat(session.stdout()).isEqualTo("web\n");
         assertThat(session.stderr()).endsWith("converged\n");

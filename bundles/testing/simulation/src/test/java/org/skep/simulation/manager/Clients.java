@@ -162,7 +162,7 @@ public final class Clients implements AutoCloseable {
             case "stack rollback" -> new StackRollback(control);
             case "service create" -> new ServiceCreate(control, manager.extensions, new StrategyNames());
             case "service update" -> new ServiceUpdate(control, manager.extensions, new StrategyNames());
-            case "service rollback" -> new ServiceRollback(control, manager.extensions);
+            case "service rollback" -> new ServiceRollback(control);
             case "service scale" -> new ServiceScale(control);
             case "service wait" -> new ServiceWait(control);
             case "service rm" -> new ServiceRm(control);
