@@ -40,7 +40,7 @@ class ExitStatusTableTest extends ExitStatusTable {
             case SERVICE_UPDATE -> create(ServiceUpdate.class, control, options, List.of(), clock);
             case STACK_DEPLOY -> create(StackDeploy.class, control, options, new FakeFeatures(), List.of(), clock);
             case SERVICE_SCALE -> create(ServiceScale.class, control, clock);
-            case SERVICE_ROLLBACK -> create(ServiceRollback.class, control, options, clock);
+            case SERVICE_ROLLBACK -> create(ServiceRollback.class, control, clock);
             case SERVICE_WAIT -> create(ServiceWait.class, control, clock);
             case SECRET_UPDATE -> create(SecretUpdate.class, control, clock);
             case CONFIG_UPDATE -> create(ConfigUpdate.class, control, clock);
