@@ -140,7 +140,7 @@ abstract class SourceCases extends SharedSwarmCases {
     }
 
     @Test
-    void volumeThatALaterImageAddsCoversTheSourceOnlyIfTheImageHasFilesThere() throws IOException {
+    void volumeThatALaterImageAddsHidesFilesOfTheSourceOnlyOnRequest() throws IOException {
         String service =
                 "app: {image: '%s', command: [sleep, '600'], init: true, volumes: ['data:/var/lib/postgresql'],"
                         + " deploy: {" + ON_WORKER + "}}";
@@ -148,7 +148,13 @@ abstract class SourceCases extends SharedSwarmCases {
         swarm.skep("task exec added_app.1 mkdir -p /var/lib/postgresql/data");
         swarm.skep("task exec added_app.1 touch /var/lib/postgresql/data/row");
 
-        assertThat(deploy("added", service.formatted("postgres:filled")))
+        assertThat(manager.skep("service update -q --no-resolve-image --image postgres:filled added_app")
+                        .expect(1)
+                        .err())
+                .contains("new VOLUME /var/lib/postgresql/data would hide the files");
+
+        String withAnonymousVolume = service.replace("postgresql']", "postgresql', /var/lib/postgresql/data]");
+        assertThat(deploy("added", withAnonymousVolume.formatted("postgres:filled")))
                 .contains("anonymous at /var/lib/postgresql/data");
         assertThat(swarm.skep("task exec added_app.1 ls -A /var/lib/postgresql/data"))
                 .isNotBlank()
