@@ -288,7 +288,7 @@ class StoredStateIT {
     }
 
     private static SkepNode storedNode(String name) throws IOException {
-        SkepNode node = new SkepNode(unpack(name));
+        SkepNode node = new SkepNode(unpack(name), "--hostname", "stored");
         node.start();
         return node;
     }
