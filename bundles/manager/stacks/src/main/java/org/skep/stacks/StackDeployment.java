@@ -317,7 +317,7 @@ public final class StackDeployment {
                 addChange(change(Action.NONE, "secret", name)
                         .setWarning(
                                 "secret " + name
-                                        + " keeps its content, because \"secret update\" has replaced the content of its file; to return to that content, use \"secret update\" again")
+                                        + " keeps its content, because its file has an old value that \"secret update\" has replaced; to return to that value, use \"secret update\" again")
                         .build());
             } else {
                 deployContent(
