@@ -18,6 +18,9 @@ public final class FeatureLevel {
     /** Version 0.7.0 creates objects without {@code created_index}, and does not report its local users. */
     public static final int RECORDED_FACTS = 6;
 
+    /** A node with version 0.7.0 cannot rename an old copy. */
+    public static final int OLD_COPIES = 6;
+
     private FeatureLevel() {}
 
     /** Returns the lowest level of the managers among these nodes, but at most {@link #KNOWN}. */

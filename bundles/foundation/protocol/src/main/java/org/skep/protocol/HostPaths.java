@@ -60,8 +60,20 @@ public final class HostPaths {
         return state == HostPathState.PATH_MISSING
                 || isUnmounted(used, found)
                 || state == HostPathState.PATH_EMPTY
+                        && !hasStayedEmpty(used, found)
                         && (differ(used.getInode(), found.getInode())
                                 || differ(used.getMountPoint(), found.getMountPoint()));
+    }
+
+    /** A copy of a directory keeps the modification time, which each new file would have changed. */
+    private static boolean hasStayedEmpty(SourceDirectory used, SourceDirectory found) {
+        return used.hasEmptySince()
+                && (found.getEmptySince().equals(used.getEmptySince())
+                        // Some archive formats store whole seconds.
+                        || found.getEmptySince()
+                                .equals(used.getEmptySince().toBuilder()
+                                        .clearNanos()
+                                        .build()));
     }
 
     /** Returns whether the source has disappeared from a file system that is still mounted. */

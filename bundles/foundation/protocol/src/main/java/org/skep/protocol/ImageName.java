@@ -26,4 +26,9 @@ public final class ImageName {
     public static String shortForm(String image) {
         return tagged(image).replaceFirst("^((index\\.)?docker\\.io/)?(library/)?", "");
     }
+
+    /** Returns the {@linkplain #shortForm short form} without the tag and the digest. An image ID stays unchanged. */
+    public static String repository(String image) {
+        return image.startsWith("sha256:") ? image : shortForm(image).replaceFirst("(:[^/@]*)?(@.*)?$", "");
+    }
 }

@@ -1,5 +1,6 @@
 package org.skep.protocol;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -13,6 +14,9 @@ import org.skep.protocol.volume.VolumeMove;
 /** Reads and changes the nodes that a volume records as having data. */
 public final class VolumeLocations {
     public static final String LOCAL_DRIVER = "local";
+
+    /** How long a node keeps the anonymous volume of a removed service, or a volume that an update has renewed. */
+    public static final Duration OLD_COPY_EXPIRY = Duration.ofDays(7);
 
     private VolumeLocations() {}
 
@@ -148,17 +152,18 @@ public final class VolumeLocations {
                 .isPresent();
     }
 
+    /** Returns whether the node has current data that no other node has. A host path that tasks only read has none. */
+    public static boolean hasLocalDataOn(Volume volume, String nodeId) {
+        return isCurrentOn(volume, nodeId)
+                && !hasEngineDriver(volume)
+                && (HostPaths.isVolume(volume)
+                        || records(volume).stream()
+                                .anyMatch(record -> record.getNodeId().equals(nodeId)));
+    }
+
     /** Returns whether the node has data that a move must not overwrite or delete. */
     public static boolean mustKeepData(Volume volume, String nodeId) {
         return find(volume, nodeId).filter(location -> !isLeftover(location)).isPresent();
-    }
-
-    /** Returns whether the node has an engine volume that Skep did not create, and that a move has therefore kept. */
-    public static boolean hasKeptExternalData(Volume volume, String nodeId) {
-        return find(volume, nodeId)
-                .filter(location -> location.getState() == VolumeLocation.State.MOVED
-                        && location.getData().getExternal())
-                .isPresent();
     }
 
     /** Returns whether the location's data is left from a move. */

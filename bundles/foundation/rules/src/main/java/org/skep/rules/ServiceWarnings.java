@@ -11,10 +11,15 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkDescriptions;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.Task;
+import org.skep.rules.volume.OldCopies;
+import org.skep.rules.volume.Sources;
+import org.skep.rules.volume.VolumeUse;
 import org.skep.store.View;
 
-/** The warnings about the networks of a service that was created or changed. */
+/** The warnings about the networks and the data of a service that was created or changed. */
 public record ServiceWarnings(View view) {
 
     public Stream<String> of(Service service) {
@@ -23,9 +28,41 @@ public record ServiceWarnings(View view) {
                         networks(spec)
                                 .flatMap(network -> NetworkDescriptions.portWarning(network.getSpec(), spec).stream()),
                         localNetworks(service).stream(),
+                        severalWriters(service),
+                        new OldCopies(view).describeScaleDown(service).stream(),
                         networks(spec).flatMap(network -> sharedNames(spec, network)))
                 .flatMap(warnings -> warnings)
                 .distinct();
+    }
+
+    /** The user has asked for these settings, so they only cause a warning, at the change that sets them. */
+    private Stream<String> severalWriters(Service service) {
+        List<String> known = service.hasPreviousSpec()
+                ? severalWriters(service, service.getPreviousSpec()).toList()
+                : List.of();
+        return severalWriters(service, service.getSpec()).filter(warning -> !known.contains(warning));
+    }
+
+    private Stream<String> severalWriters(Service service, ServiceSpec spec) {
+        Task task = VolumeUse.sampleTask(service, 1).toBuilder()
+                .setSpec(spec.getTask())
+                .build();
+        boolean overlaps = ServiceDefaults.startsFirst(spec.getUpdate(), spec) || CheckedUpdates.canaries(spec) > 0;
+        boolean sharesNodes = spec.getReplicated().getReplicas() > 1
+                && spec.getTask().getPlacement().getMaxReplicas() != 1;
+        return new Sources(view)
+                .of(task).stream()
+                        .filter(source -> source.kind().isLocal()
+                                && !source.mount().getReadonly()
+                                && !source.volume().getSharedWriters())
+                        .flatMap(source -> Stream.of(
+                                        sharesNodes && !VolumeUse.isTemplate(source.mount())
+                                                ? "the replicas on one node"
+                                                : "",
+                                        overlaps ? "in an update, the old and the new task" : "")
+                                .filter(writers -> !writers.isEmpty())
+                                .map(writers -> "service " + name(spec) + ": " + writers + " write to " + source
+                                        + " at the same time, which damages a database"));
     }
 
     /** Warns only if the latest change has attached a network or given the service several tasks. */

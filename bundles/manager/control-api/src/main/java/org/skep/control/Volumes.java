@@ -8,9 +8,13 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.DataRowList;
 import org.skep.protocol.control.ListDataRowsRequest;
+import org.skep.protocol.control.ListRequest;
+import org.skep.protocol.control.OldCopyList;
+import org.skep.protocol.control.OldCopyRequest;
 import org.skep.protocol.control.RemoveVolumeRequest;
 import org.skep.protocol.control.VolumeList;
 import org.skep.protocol.volume.DataRow;
+import org.skep.protocol.volume.OldCopy;
 
 /** Reads and removes swarm-wide volume definitions: a name, a driver and its options. */
 public final class Volumes extends ObjectReader<Volume> {
@@ -36,6 +40,16 @@ public final class Volumes extends ObjectReader<Volume> {
     /** Returns the rows of the data table. */
     public List<DataRow> data(ListDataRowsRequest selection) {
         return api.list(ControlGrpc.getListDataRowsMethod(), selection, DataRowList::getRowsList);
+    }
+
+    public List<OldCopy> oldCopies() {
+        return api.list(
+                ControlGrpc.getListOldCopiesMethod(), ListRequest.getDefaultInstance(), OldCopyList::getCopiesList);
+    }
+
+    public void removeOldCopy(String id) {
+        api.call(leader ->
+                leader.removeOldCopy(OldCopyRequest.newBuilder().setId(id).build()));
     }
 
     /** Also returns the records of host paths. */

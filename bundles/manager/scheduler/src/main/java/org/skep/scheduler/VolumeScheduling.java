@@ -14,6 +14,7 @@ import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.rules.placement.PendingReason;
 import org.skep.rules.placement.PlacementNode;
 import org.skep.rules.placement.TaskRequirements;
+import org.skep.rules.volume.OldCopies;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeUse;
 import org.skep.scheduler.index.NodeIndex;
@@ -62,7 +63,8 @@ final class VolumeScheduling {
                 || view.tasks()
                         .get(task.getPredecessorId())
                         .filter(Sources::hasAnonymousData)
-                        .isPresent();
+                        .isPresent()
+                || new OldCopies(view).findNodeOfReplica(task).isPresent();
     }
 
     VolumeRecorder recorder() {

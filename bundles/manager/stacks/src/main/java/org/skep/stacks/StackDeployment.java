@@ -59,7 +59,6 @@ import org.skep.protocol.stack.StackSpec;
 import org.skep.rules.JobVersions;
 import org.skep.rules.OnDemandJobs;
 import org.skep.rules.SpecsInUse;
-import org.skep.rules.placement.ServiceReplacement;
 import org.skep.store.Transaction;
 
 /** Creates and updates the objects of a stack within one transaction. */
@@ -128,9 +127,6 @@ public final class StackDeployment {
             changes.replaceAll(this::withRevertWarning);
         }
         deployServices(spec.getServicesList(), mode);
-        ServiceReplacement.secondWriterWarnings(tx, before, spec.getServicesList())
-                .forEach(text ->
-                        addChange(StackChange.newBuilder().setWarning(text).build()));
         if (mode != Mode.ROLLBACK) {
             Stacks.takeoverWarning(before.stream().map(Service::getSpec).toList(), spec.getServicesList())
                     .ifPresent(text ->

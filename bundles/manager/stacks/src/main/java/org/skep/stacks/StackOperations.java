@@ -4,6 +4,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -49,6 +50,7 @@ import org.skep.protocol.stack.StackSpec;
 import org.skep.rules.Revisions;
 import org.skep.rules.ServiceWarnings;
 import org.skep.rules.SpecsInUse;
+import org.skep.rules.placement.DataGuard.Consent;
 import org.skep.stacks.ReleaseUndo.LaterUpdates;
 import org.skep.stacks.StackDeployment.Mode;
 import org.skep.stacks.StackObjects.Key;
@@ -136,9 +138,11 @@ public final class StackOperations implements ControlMethods {
     }
 
     public List<StackChange> deploy(DeployRequest request, boolean dryRun) {
+        List<String> refusals = new ArrayList<>();
         List<StackChange> changes = write(
                         request,
                         dryRun,
+                        dryRun ? error -> refusals.add(describeRefusal(error)) : Consent.REFUSE,
                         written -> written.checkState(
                                 /* rollback= */ false,
                                 /* automatic= */ false,
@@ -147,7 +151,22 @@ public final class StackOperations implements ControlMethods {
         // Plug-ins cannot be called inside the transaction.
         return withWarnings(
                 changes,
-                request.spec().getServicesList().stream().flatMap(service -> extensions.warnings(service).stream()));
+                Stream.concat(
+                        refusals.stream(),
+                        request.spec().getServicesList().stream()
+                                .flatMap(service -> extensions.warnings(service).stream())));
+    }
+
+    /** A preview shows its changes together with the reason for which they would be refused. */
+    private static String describeRefusal(SkepException error) {
+        return "the change will be refused: " + error.line();
+    }
+
+    private static Consent consent(StackSpec files, Consumer<SkepException> onRefusal) {
+        Set<String> declared = new HashSet<>(files.getOtherDeclaredServicesList());
+        files.getServicesList()
+                .forEach(service -> declared.add(service.getAnnotations().getName()));
+        return new Consent(Optional.of(declared::contains), files.getStartEmpty(), onRefusal);
     }
 
     private static List<StackChange> withWarnings(List<StackChange> changes, Stream<String> warnings) {
@@ -161,7 +180,11 @@ public final class StackOperations implements ControlMethods {
     }
 
     /** @param check runs at the end of the transaction */
-    private ReplacedServices write(DeployRequest request, boolean dryRun, UnaryOperator<ReplacedServices> check) {
+    private ReplacedServices write(
+            DeployRequest request,
+            boolean dryRun,
+            Consumer<SkepException> onRefusal,
+            UnaryOperator<ReplacedServices> check) {
         String stack = request.stack();
         StackSpec spec = request.spec();
         StackValidator.check(stack, spec);
@@ -169,7 +192,7 @@ public final class StackOperations implements ControlMethods {
         extensions.validate(store, spec.getServicesList(), isRemoved(stack, dropped), StackObjects.secretData(spec));
         extensions.secrets().checkContent(store.localView(), spec.getServicesList(), StackObjects.secretData(spec));
         if (!dryRun && removesServices(stack, spec, dropped)) {
-            write(request, true, UnaryOperator.identity()).checkNodes(store);
+            write(request, true, onRefusal, UnaryOperator.identity()).checkNodes(store);
         }
         Predicate<Key> pruned = unlessPluginsUse(stack, spec, dropped);
         Consumer<StackDeployment> prepared = prepare(spec, /* rollback= */ false);
@@ -177,12 +200,14 @@ public final class StackOperations implements ControlMethods {
                 .map(service -> extensions.withTaskPorts(store, service))
                 .toList();
 
-        return DryRunAbort.update(store, dryRun, tx -> {
+        return DryRunAbort.update(store, dryRun, consent(spec, onRefusal), tx -> {
             ReleaseWriter release =
                     new ReleaseWriter(stack, tx, serviceWriter.clock().instant());
             StackSpec deployed = spec.toBuilder()
                     .clearKeptServices()
                     .clearKeepFailedTasks()
+                    .clearStartEmpty()
+                    .clearOtherDeclaredServices()
                     .clearServices()
                     .addAllServices(withPorts.stream()
                             .map(service -> StackImagePinning.keepResolvedImage(tx, service))
@@ -335,7 +360,7 @@ public final class StackOperations implements ControlMethods {
         Predicate<Key> removed = unlessPluginsUse(stack, spec, plan.removed()::contains);
         Consumer<StackDeployment> prepared = prepare(spec, /* rollback= */ true);
 
-        return DryRunAbort.update(store, dryRun, tx -> {
+        return DryRunAbort.update(store, dryRun, consent(plan.files(), Consent.REFUSE), tx -> {
             if (!plan.equals(RollbackPlan.of(tx, stack, number, later))) {
                 throw ControlErrors.outOfSequence("stack", stack);
             }
@@ -383,6 +408,7 @@ public final class StackOperations implements ControlMethods {
         return DryRunAbort.update(
                 store,
                 dryRun,
+                Consent.ofExisting(name -> saved.view().services().named(name).isPresent()),
                 tx -> Stream.of(
                                 writer.write(tx, spec, prepared, serviceWriter, by),
                                 lastChange.apply(tx),

@@ -24,6 +24,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.rules.SpecsInUse;
+import org.skep.rules.volume.OldCopies;
 import org.skep.stacks.StackObjects.Key;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
@@ -46,6 +47,9 @@ record StackPruner(StackMembers members, Transaction tx, Consumer<StackChange> o
             if (filter.test(service)) {
                 ServiceWriter.remove(tx, service);
                 reportRemoved("service", Names.of(service), service.getId());
+                OldCopies.describeRemoval(Names.of(service), tx.tasks().ofService(service.getId()).stream())
+                        .ifPresent(text -> onRemoved.accept(
+                                StackChange.newBuilder().setWarning(text).build()));
             }
         }
     }

@@ -13,10 +13,12 @@ import org.skep.agent.session.ManagerSession;
 import org.skep.agent.session.StatusReporter;
 import org.skep.agent.state.TaskStateStore;
 import org.skep.agent.support.DriverRegistry;
+import org.skep.agent.task.KeptVolumes;
 import org.skep.agent.task.TaskAttachments;
 import org.skep.agent.task.TaskContext;
 import org.skep.agent.task.TaskManager;
 import org.skep.agent.task.TemplateExpander;
+import org.skep.agent.volume.KeptVolumeStore;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmMembership;
 import org.skep.protocol.AssignmentsMessage;
@@ -33,6 +35,7 @@ public final class TaskAgent implements ManagerSession.Events {
 
     public final TaskAttachments attachments;
     public final ManagerSession session;
+    public final KeptVolumes keptVolumes;
 
     private final SecretCache secretCache = new SecretCache();
     private final Loop loop;
@@ -41,7 +44,12 @@ public final class TaskAgent implements ManagerSession.Events {
     private final AssignedTasks tasks;
     private final OrphanRemover orphans;
 
-    public TaskAgent(NodeConfig config, SwarmMembership membership, DriverRegistry drivers, SimulatedTime time) {
+    public TaskAgent(
+            NodeConfig config,
+            SwarmMembership membership,
+            DriverRegistry drivers,
+            SimulatedTime time,
+            Runnable describe) {
         loop = time.loops.open("agent");
         ExecutorService executor = time.pool(loop::execute);
         String id = membership.nodeId();
@@ -50,7 +58,9 @@ public final class TaskAgent implements ManagerSession.Events {
         TaskTemplates.NodeFields fields = new TaskTemplates.NodeFields(config.hostname(), "linux", "x86_64");
         TaskSecretFiles secrets = new TaskSecretFiles(
                 new SecretsDirectory(config::stateDir, id), drivers, new SecretRenderer(secretCache, () -> fields));
-        attachments = new TaskAttachments(drivers, networks, () -> false);
+        KeptVolumeStore kept = new KeptVolumeStore(config.stateDir(), () -> loop.execute(describe));
+        attachments = new TaskAttachments(drivers, networks, kept, () -> false);
+        keptVolumes = new KeptVolumes(attachments, kept, time.loops.clock());
         session = new ManagerSession(loop, executor, id, () -> 1, this);
         reporter = new StatusReporter(loop, session::abandon);
         tasks = new AssignedTasks(

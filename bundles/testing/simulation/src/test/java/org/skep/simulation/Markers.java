@@ -59,6 +59,7 @@ final class Markers implements DataObserver {
         if (container.isFinite()) {
             return;
         }
+        world.guarantees.checkSource(container, mount, data);
         if (mount.readOnly()) {
             boolean hadData = readerSlots.contains(container.task.serviceId() + container.slot() + source);
             world.require(
@@ -101,5 +102,10 @@ final class Markers implements DataObserver {
     @Override
     public void restored(String volume, Data data) {
         newest.getOrDefault(volume, new HashSet<>()).add(ofOwner(data));
+    }
+
+    @Override
+    public void removed(String volume, Data data) {
+        world.guarantees.checkRemoval(volume, data);
     }
 }

@@ -95,7 +95,7 @@ final class VolumeRun implements DataObserver {
     }
 
     private Set<String> storedWrites() {
-        return Stream.concat(world.hosts.stream().flatMap(host -> host.volumes.read(VOLUME).stream()), snapshots())
+        return Stream.concat(world.hosts.stream().flatMap(host -> host.volumes.all().stream()), snapshots())
                 .flatMap(data -> data.writes().stream())
                 .collect(Collectors.toCollection(TreeSet::new));
     }

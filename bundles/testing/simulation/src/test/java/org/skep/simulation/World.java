@@ -38,6 +38,7 @@ final class World implements AutoCloseable {
     final Observations observed = new Observations(this);
     final Markers markers = new Markers(this);
     final StopOrders stops = new StopOrders(this);
+    final DataGuarantees guarantees = new DataGuarantees(this);
     final List<String> log = new ArrayList<>();
     final List<String> violations = new ArrayList<>();
 

@@ -31,12 +31,14 @@ import org.skep.agent.session.NodeDescriber;
 import org.skep.agent.session.StatusReporter;
 import org.skep.agent.state.TaskStateStore;
 import org.skep.agent.support.DriverRegistry;
+import org.skep.agent.task.KeptVolumes;
 import org.skep.agent.task.TaskAttachments;
 import org.skep.agent.task.TaskContext;
 import org.skep.agent.task.TaskManager;
 import org.skep.agent.task.TaskStateMachine;
 import org.skep.agent.task.TemplateExpander;
 import org.skep.agent.upgrade.VersionReconciler;
+import org.skep.agent.volume.KeptVolumeStore;
 import org.skep.agent.volume.RestoreJournal;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.network.SwarmNetworks;
@@ -135,7 +137,10 @@ final class Worker implements ManagerSession.Events {
         this.blockingExecutor = blockingExecutor;
         this.drivers = drivers;
         this.networks = networks;
-        this.attachments = new TaskAttachments(drivers, networks, () -> awaitingDrivers);
+        KeptVolumeStore keptStore = new KeptVolumeStore(stateDir, () -> loop.execute(this::updateDescription));
+        this.attachments = new TaskAttachments(drivers, networks, keptStore, () -> awaitingDrivers);
+        KeptVolumes keptVolumes = new KeptVolumes(attachments, keptStore, clock);
+        describer.setKeptVolumes(keptVolumes::report);
 
         this.plugins = plugins;
         this.describer = describer;
@@ -177,7 +182,7 @@ final class Worker implements ManagerSession.Events {
                 tasks::all,
                 new NetworkProbe(drivers, networks),
                 drivers,
-                attachments,
+                keptVolumes,
                 userAccessCopy,
                 new ArchivedLogDeleter(logArchive, tasks::all),
                 requestProviders);

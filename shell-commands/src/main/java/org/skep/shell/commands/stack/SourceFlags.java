@@ -24,7 +24,8 @@ final class SourceFlags {
     /** Flags that affect only the waiting command, and not the source's deploys. */
     private static final Set<String> CLIENT_FLAGS = Set.of("--detach", "--wait", "--timeout", "--quiet", "--build");
 
-    private static final Set<String> UNSUPPORTED_FLAGS = Set.of("--dry-run");
+    /** A source would repeat these flags in each later deploy. */
+    private static final Set<String> UNSUPPORTED_FLAGS = Set.of("--dry-run", "--start-empty");
 
     private CommandSpec command;
     private List<StackSource> sources = List.of();

@@ -104,6 +104,9 @@ public final class StackDeploy implements ShellCommand, DynamicFlags, Validatabl
     @Option(names = "--prune", description = "Remove objects that are no longer in the Compose files, except volumes")
     private boolean prune;
 
+    @Option(names = "--start-empty", description = "Let a mount with data switch to a new, empty volume or path")
+    private boolean startEmpty;
+
     @Option(
             names = "--rollback-on-failure",
             description = "If a service or a step fails, return the whole stack to its previous revision")
@@ -239,6 +242,7 @@ public final class StackDeploy implements ShellCommand, DynamicFlags, Validatabl
         StackSpec spec =
                 StackSpecs.of(project, StackImages.withSources(project.name(), services, control, builds)).toBuilder()
                         .setRollbackOnFailure(rollsBack)
+                        .setStartEmpty(startEmpty)
                         .build();
         return dryRun
                 ? control.stacks().dryRun(stack, spec, prune)

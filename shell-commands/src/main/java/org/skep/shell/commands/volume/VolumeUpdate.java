@@ -80,6 +80,11 @@ public final class VolumeUpdate implements ShellCommand, Validatable {
     private String service;
 
     @Option(
+            names = "--shared-writers",
+            description = "Let services with the same image write to the volume at the same path")
+    private Boolean sharedWriters;
+
+    @Option(
             names = "--backup-target",
             paramLabel = "TARGET",
             completionCandidates = BackupTargetNames.class,
@@ -142,9 +147,10 @@ public final class VolumeUpdate implements ShellCommand, Validatable {
         if (service != null && !startEmpty && node == null) {
             throw new ParameterException(command.commandLine(), "--service requires --use-node or --start-empty");
         }
-        if (!changesPlacement() && !backupSettings().isSet()) {
+        if (!changesRecord() && !backupSettings().isSet()) {
             throw new ParameterException(
-                    command.commandLine(), "specify --relocate, --start-empty, --use-node or a --backup flag");
+                    command.commandLine(),
+                    "specify --relocate, --start-empty, --use-node, --shared-writers or a --backup flag");
         }
         backupSettings().applyTo(VolumeBackupPolicy.newBuilder());
     }
@@ -156,7 +162,7 @@ public final class VolumeUpdate implements ShellCommand, Validatable {
         if (backup.isSet()) {
             Volume volume = control.volumes().get(reference);
             backup.save(control, volume, Optional.empty(), Optional.empty());
-            if (!changesPlacement()) {
+            if (!changesRecord()) {
                 return Outcome.text(Names.of(volume));
             }
         }
@@ -165,6 +171,7 @@ public final class VolumeUpdate implements ShellCommand, Validatable {
         Optional.ofNullable(restoreAfter).ifPresent(request::setRestoreAfter);
         Optional.ofNullable(node).ifPresent(request::setUseNode);
         Optional.ofNullable(service).ifPresent(request::setService);
+        Optional.ofNullable(sharedWriters).ifPresent(request::setSharedWriters);
         if (startEmpty) {
             request.setStartEmpty(true);
         }
@@ -172,8 +179,8 @@ public final class VolumeUpdate implements ShellCommand, Validatable {
         return Outcome.text(Names.of(updated));
     }
 
-    private boolean changesPlacement() {
-        return startEmpty || node != null || relocate != null || restoreAfter != null;
+    private boolean changesRecord() {
+        return startEmpty || node != null || relocate != null || restoreAfter != null || sharedWriters != null;
     }
 
     private VolumeBackupSettings backupSettings() {

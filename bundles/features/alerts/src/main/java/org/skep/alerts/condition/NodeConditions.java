@@ -20,6 +20,7 @@ public final class NodeConditions {
 
     public static final String NODE_DOWN = "node-down";
 
+    private static final int MAX_OLD_COPIES = 5;
     private static final Duration DELAY = Duration.ofMinutes(1);
 
     /** Long enough for the restart of a manager, and for adding a second and a third manager. */
@@ -61,7 +62,8 @@ public final class NodeConditions {
             });
             int diskPercent = node.diskUsedPercent().orElse(0);
             if (diskPercent >= diskLimit) {
-                String summary = "The disk of node " + name + " is about " + diskPercent + "% full";
+                String summary =
+                        "The disk of node " + name + " is about " + diskPercent + "% full" + describeOldCopies(node);
                 conditions.addUnless(node.down(), warning("disk-nearly-full", name, summary, DELAY));
             }
         }
@@ -106,5 +108,14 @@ public final class NodeConditions {
 
     private static Condition warning(String type, String subject, String summary, Duration delay) {
         return new Condition(type, subject, Optional.empty(), Severity.WARNING, summary, delay);
+    }
+
+    private static String describeOldCopies(NodeInfo node) {
+        List<String> owners = node.oldCopyOwners();
+        return owners.isEmpty()
+                ? ""
+                : ". It has old copies of "
+                        + String.join(", ", owners.subList(0, Math.min(MAX_OLD_COPIES, owners.size())))
+                        + "; \"old-copy ls\" lists all, and \"old-copy rm\" deletes them";
     }
 }

@@ -122,6 +122,15 @@ public record ProjectDeployer(
         return new SingleNodeBinding(control.nodes().get("self").getId());
     }
 
+    /** The selected services may share their volumes with the project's other services. */
+    StackSpec withDeclaredServices(StackSpec selected) {
+        return selected.toBuilder()
+                .addAllOtherDeclaredServices(loaded.services().values().stream()
+                        .map(service -> service.spec().getAnnotations().getName())
+                        .toList())
+                .build();
+    }
+
     List<StackChange> deploy(String name, StackSpec spec, boolean prune) throws InterruptedException {
         List<DeployListener> listeners =
                 features.find(DeployListener.class).stream().toList();
@@ -132,7 +141,9 @@ public record ProjectDeployer(
                 () -> control.stacks()
                         .deploy(
                                 name,
-                                spec.toBuilder().setKeepFailedTasks(true).build(),
+                                withDeclaredServices(spec).toBuilder()
+                                        .setKeepFailedTasks(true)
+                                        .build(),
                                 prune,
                                 Requesters.of(session)));
         // Use standard error, because standard output is reserved for the output of a one-off command.

@@ -32,12 +32,15 @@ public record ProjectLauncher(ProjectDeployer deployer, Options options) {
             boolean noBuild,
             boolean forceRecreate,
             Set<String> renewed,
-            boolean removeOrphans) {}
+            boolean removeOrphans,
+            boolean startEmpty) {}
 
     /** Returns the changes that a deploy would make, from a dry run on the manager. Pulls and builds no images. */
     public List<StackChange> dryRun(Project project) throws InterruptedException {
         StackSpec spec = toStackSpec(deployer.prepareDryRun(project));
-        return deployer.control().stacks().dryRun(project.name(), spec, options.removeOrphans());
+        return deployer.control()
+                .stacks()
+                .dryRun(project.name(), deployer.withDeclaredServices(spec), options.removeOrphans());
     }
 
     /**
@@ -97,6 +100,7 @@ public record ProjectLauncher(ProjectDeployer deployer, Options options) {
         }
         return StackSpecs.of(project, StackSpecs.services(project)).toBuilder()
                 .addAllKeptServices(stack.others().stream().map(Names::of).toList())
+                .setStartEmpty(options.startEmpty())
                 .build();
     }
 }

@@ -42,6 +42,7 @@ import org.skep.protocol.control.MigrationObjects;
 import org.skep.protocol.control.MigrationWrite;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.rules.Revisions;
+import org.skep.rules.placement.DataGuard.Consent;
 import org.skep.rules.volume.VolumeLease;
 import org.skep.stacks.StackMembers;
 import org.skep.stacks.StackRevisionBuilder;
@@ -79,7 +80,7 @@ final class MigrationWriter {
         for (Volume volume : objects.getVolumesList()) {
             attempt("volume", Names.of(volume), () -> newVolumes.add(prepare(volume)));
         }
-        DryRunAbort.update(store, request.getDryRun(), tx -> {
+        DryRunAbort.update(store, request.getDryRun(), Consent.ofExisting(_ -> true), tx -> {
             replaceJournal(tx);
             remove(tx);
             create(tx, newNetworks, newVolumes);

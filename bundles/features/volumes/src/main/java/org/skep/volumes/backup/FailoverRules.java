@@ -36,6 +36,7 @@ import org.skep.rules.placement.ReplacementCheck;
 import org.skep.rules.placement.Verdict;
 import org.skep.rules.placement.VolumeReplacement;
 import org.skep.rules.volume.DrainRules;
+import org.skep.rules.volume.OldCopies;
 import org.skep.rules.volume.VolumeUse;
 import org.skep.store.View;
 
@@ -163,7 +164,7 @@ record FailoverRules(View view, List<SwarmBackupSchedules> swarmSchedules) {
                 .findFixedUser(volume, nodeId)
                 .map(service -> "service " + service + " also mounts volume " + Names.of(volume)
                         + ", and cannot follow the data")
-                .or(() -> new DrainRules(view).findDataOutside(volume, nodeId))
+                .or(() -> new DrainRules(view).findDataOutside(volume, nodeId, _ -> false))
                 .ifPresent(reason -> {
                     throw obstacle(reason, "");
                 });
@@ -209,7 +210,8 @@ record FailoverRules(View view, List<SwarmBackupSchedules> swarmSchedules) {
                         VolumeNodes.isReady(node) && PlacementNode.isAvailable(node) && NodeRules.isHealthy(node))
                 .filter(node -> group.volumes().stream()
                         .flatMap(volume -> VolumeLocations.find(volume, node.getId()).stream())
-                        .allMatch(copy -> copy.getState() == VolumeLocation.State.INCOMPLETE))
+                        .allMatch(copy -> copy.getState() == VolumeLocation.State.INCOMPLETE
+                                || copy.getState() != VolumeLocation.State.CURRENT && OldCopies.canRename(node)))
                 .sorted(Comparator.comparingInt(
                                 (Node node) -> view.tasks().onNode(node.getId()).size())
                         .thenComparing(Names::of))
@@ -220,9 +222,7 @@ record FailoverRules(View view, List<SwarmBackupSchedules> swarmSchedules) {
                 .toList();
         if (usable.isEmpty()) {
             throw candidates.isEmpty()
-                    ? obstacle(
-                            "no other node is active, upgraded and without a copy of the data",
-                            "activate or join a node, or delete an old copy on its node, with \"docker rm\" for its containers and \"docker volume rm\"")
+                    ? obstacle("no other node is active and upgraded", "activate or join a node")
                     : obstacle(evaluate(tasks, candidates.get(0)).describe(), "");
         }
         return usable;

@@ -22,6 +22,7 @@ import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.rules.volume.DeletionRules;
 import org.skep.rules.volume.VolumeLease;
+import org.skep.volumes.oldcopy.OldCopyRenamer;
 
 /** Restores, tests or deletes snapshots of one volume, as a user has requested. */
 record SnapshotProcedures(VolumeRun member) {
@@ -120,11 +121,16 @@ record SnapshotProcedures(VolumeRun member) {
         return VolumeLocations.switchedTo(member.withSnapshot(volume, downloaded), node, data);
     }
 
-    /** Returns the node's report on the data that the restore replaces. */
+    /** Returns the node's report on the data that the restore replaces. An old copy is set aside instead. */
     VolumeData requireReplaceable(Node node, boolean overwrite) throws InterruptedException {
         new VolumeMoveValidator(member.view()).requireRunningTasksCanFollow(member.volume(), node);
         VolumeData found = member.group().nodes(() -> {}).requireOnlyTasks(node, member.name());
         if (!overwrite && DeletionRules.restoreReplacesOtherData(member.volume(), node.getId(), found)) {
+            if (VolumeLocations.find(member.volume(), node.getId()).isPresent() && !isCurrentDirectory(found)) {
+                new OldCopyRenamer(member.group().nodes(() -> {})).setAside(member.view(), member.volume(), node);
+                member.update(volume -> VolumeLocations.without(volume, node.getId()));
+                return VolumeData.getDefaultInstance();
+            }
             throw SkepException.state(
                     "VOLUME_EXISTS",
                     "node " + Names.of(node) + " has other data of volume " + member.name()
@@ -132,6 +138,12 @@ record SnapshotProcedures(VolumeRun member) {
                     "choose another node, or add --overwrite to replace that data");
         }
         return found;
+    }
+
+    /** Nodes can share an engine. */
+    private boolean isCurrentDirectory(VolumeData found) {
+        return VolumeLocations.current(member.volume()).stream()
+                .anyMatch(current -> VolumeLocations.isSameDirectory(current.getData(), found));
     }
 
     private void install(Node node, VolumeBackupStep.Builder step) throws InterruptedException {

@@ -9,8 +9,6 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.reach.ReachRequest;
-import org.skep.protocol.reach.VolumeDeletion;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.rules.volume.DeletionRules;
@@ -70,7 +68,7 @@ record VolumeCleanup(Store store, VolumeNodes nodes, VolumeLease lease) {
             return;
         }
         try {
-            deleteData(node.get(), name);
+            nodes.delete(node.get(), name, /* external= */ false);
         } catch (SkepException e) {
             LOG.debug("volume {} was not deleted: {}", name, e.getMessage());
         }
@@ -97,18 +95,5 @@ record VolumeCleanup(Store store, VolumeNodes nodes, VolumeLease lease) {
                 stored.getId().equals(volume.getId()) && !VolumeLocations.mustKeepData(stored, location.getNodeId())
                         ? change.apply(stored)
                         : stored);
-    }
-
-    /** Deletes the node's data, except for an engine volume that Skep did not create. */
-    private void deleteData(Node node, String name) throws InterruptedException {
-        VolumeDeletion request = VolumeDeletion.newBuilder()
-                .setName(name)
-                .setDriver(VolumeLocations.LOCAL_DRIVER)
-                .build();
-        VolumeNodes.check(
-                node,
-                nodes.ask(node, ReachRequest.newBuilder().setVolume(request))
-                        .getVolume()
-                        .getProblem());
     }
 }

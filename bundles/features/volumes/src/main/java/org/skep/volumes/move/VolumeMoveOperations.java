@@ -122,9 +122,11 @@ public final class VolumeMoveOperations implements ControlMethods {
                         "volume " + Names.of(member) + " does not belong to one replica of service " + service,
                         "scale the service to 1, or remove it, first");
             });
-            new DrainRules(view).findDataOutside(member, source.getNodeId()).ifPresent(obstacle -> {
-                throw VolumeMoveValidator.refused(obstacle, "");
-            });
+            new DrainRules(view)
+                    .findDataOutside(member, source.getNodeId(), _ -> false)
+                    .ifPresent(obstacle -> {
+                        throw VolumeMoveValidator.refused(obstacle, "");
+                    });
             new VolumeMoveValidator(view).requireTasksCanRun(member, destination);
         }
         return group.stream()

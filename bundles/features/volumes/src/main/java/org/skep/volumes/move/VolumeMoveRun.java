@@ -36,9 +36,12 @@ import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
 import org.skep.protocol.volume.VolumeTransfer;
 import org.skep.rules.volume.DeletionRules;
+import org.skep.rules.volume.DrainRules;
+import org.skep.rules.volume.OldCopies;
 import org.skep.rules.volume.VolumeLease;
 import org.skep.rules.volume.VolumeUse;
 import org.skep.store.Store;
+import org.skep.volumes.oldcopy.OldCopyRenamer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -199,6 +202,9 @@ final class VolumeMoveRun {
             // A crash can lose a file's new modification time and keep its new content, which would hide the change.
             throw refused("the host or engine of node " + Names.of(source) + " restarted during the move", "");
         }
+        for (Volume volume : volumes()) {
+            requireNoDataOutside(volume, source);
+        }
         lease.update(volume -> withMove(volume, next -> next.setPhase(VolumeMove.Phase.COPYING_CHANGES)));
         copy(source, destination, VolumeTransfer.newBuilder().setLast(true));
         for (String name : names()) {
@@ -270,6 +276,7 @@ final class VolumeMoveRun {
         }
         sourceData.put(name, data);
         nodes.requireOnlyTasks(source, name);
+        requireNoDataOutside(volume, source);
         VolumeData existing = nodes.query(destination, name, true);
         if (VolumeLocations.isSameDirectory(data, existing)) {
             throw refused(
@@ -279,6 +286,8 @@ final class VolumeMoveRun {
         }
         if (DeletionRules.moveMayOverwrite(volume, destination.getId(), existing)) {
             overwritable.add(name);
+        } else if (existing.getHasContent() && OldCopies.isOldOn(volume, destination.getId())) {
+            new OldCopyRenamer(nodes).setAside(store.view(), volume, destination);
         } else if (existing.getHasContent()) {
             throw refused(
                     "node " + Names.of(destination) + " already has other data of volume " + name
@@ -287,6 +296,19 @@ final class VolumeMoveRun {
                             ? "delete that data, or choose another node"
                             : "choose another node");
         }
+    }
+
+    private void requireNoDataOutside(Volume volume, Node source) throws InterruptedException {
+        DrainRules rules = new DrainRules(store.view());
+        Set<String> withFiles = new HashSet<>();
+        for (String name : rules.anonymousVolumes(volume, source.getId()).toList()) {
+            if (nodes.query(source, name, false).getHasContent()) {
+                withFiles.add(name);
+            }
+        }
+        rules.findDataOutside(volume, source.getId(), withFiles::contains).ifPresent(obstacle -> {
+            throw refused(obstacle, "");
+        });
     }
 
     private void copy(Node source, Node destination, VolumeTransfer.Builder settings) throws InterruptedException {

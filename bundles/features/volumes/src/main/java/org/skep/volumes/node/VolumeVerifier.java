@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.skep.agent.request.VolumeDirectories;
+import org.skep.agent.volume.NodeVolumes;
 import org.skep.agent.volume.StagingDirectory;
 import org.skep.api.SkepException;
 import org.skep.api.file.DirectoryTree;
@@ -133,7 +134,7 @@ final class VolumeVerifier {
             }
             Optional<RuntimeVolumes> engine = driver.volumes();
             if (engine.isPresent()) {
-                engine.get().remove(name);
+                NodeVolumes.deleteScratch(engine.get(), name);
             }
             if (!repeatLater) {
                 DirectoryTree.delete(tests.resolve(name));

@@ -6,7 +6,7 @@ import java.util.Objects;
 /**
  * A volume that the runtime stores itself. The driver, options and labels apply only if the volume is created.
  *
- * @param name empty for an anonymous volume, which is removed with its task
+ * @param name empty for an anonymous volume
  */
 public record RuntimeVolume(String name, String driver, Map<String, String> options, Map<String, String> labels) {
     public RuntimeVolume {

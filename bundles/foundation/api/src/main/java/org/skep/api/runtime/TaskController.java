@@ -81,7 +81,11 @@ public interface TaskController extends AutoCloseable {
      */
     void remove();
 
-    /** Like {@link #remove()}, but keeps the given anonymous volumes, which the caller deletes with their last task. */
+    /**
+     * Like {@link #remove()}, but deletes no volume.
+     *
+     * @param keptVolumes the result of {@link #anonymousMounts}, which the caller deletes or keeps as old copies
+     */
     default void remove(Set<String> keptVolumes) {
         remove();
     }

@@ -40,6 +40,11 @@ public interface NodeInfo {
     /** Returns the {@linkplain org.skep.api.network.HostNetworking#warnings warnings} that the node reported last. */
     List<String> networkWarnings();
 
+    /** Returns the former owners of the node's old copies, such as {@code service db} or {@code volume data}. */
+    default List<String> oldCopyOwners() {
+        return List.of();
+    }
+
     /** Returns the feature level of the node's version of Skep; 0 for dockerd. */
     default int featureLevel() {
         return 0;

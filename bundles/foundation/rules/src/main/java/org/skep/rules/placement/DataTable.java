@@ -86,11 +86,15 @@ public final class DataTable {
         tasks.stream()
                 .flatMap(task -> group.required(task).stream())
                 .filter(VolumeLocations::isTracked)
+                .distinct()
                 .forEach(volume -> {
                     names.add(Names.of(volume));
-                    VolumeLocations.current(volume)
-                            .forEach(location ->
-                                    view.nodes().get(location.getNodeId()).ifPresent(nodes::add));
+                    VolumeLocations.current(volume).forEach(location -> {
+                        view.nodes().get(location.getNodeId()).ifPresent(nodes::add);
+                        new DrainRules(view)
+                                .anonymousVolumes(volume, location.getNodeId())
+                                .forEach(names::add);
+                    });
                 });
         DataTable table = new DataTable(view, draft, new MountSearch(broker, nodes, names, Instant.now()).await());
         related.forEach(task -> HostPathSurvey.apply(table.draft, table.search, task));
@@ -221,7 +225,10 @@ public final class DataTable {
             new SourceRecords(draft).start(started);
         }
         boolean moves = hasDestination
-                && new DrainRules(draft).findMoveObstacle(task, nodeId).isEmpty();
+                && new DrainRules(draft)
+                        .findMoveObstacle(
+                                task, nodeId, name -> search.state(name, nodeId) == HostPathState.PATH_PRESENT)
+                        .isEmpty();
         return new TaskResult(moves ? Result.MOVES : Result.BLOCKS, Result.WAITS, waitReason);
     }
 

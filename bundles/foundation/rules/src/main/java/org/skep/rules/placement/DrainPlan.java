@@ -23,7 +23,9 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Volume;
+import org.skep.protocol.control.InterruptionPlan;
 import org.skep.protocol.session.NodeRequestBroker;
+import org.skep.protocol.volume.HostPathState;
 import org.skep.rules.SpecsInUse;
 import org.skep.rules.volume.DrainRules;
 import org.skep.rules.volume.Source;
@@ -42,6 +44,7 @@ public final class DrainPlan {
     private final Optional<MountSearch> search;
     private final DrainRules rules;
     private final MoveInterruption interruption;
+    private final LeftData leftData;
     private final Instant now = Instant.now();
     private final Map<String, List<Task>> unvisited;
     private final Map<String, String> effects = new TreeMap<>();
@@ -57,9 +60,11 @@ public final class DrainPlan {
         search = broker.map(requests -> new MountSearch(
                 requests,
                 view.nodes().all(),
-                view.tasks().onNode(nodeId).stream()
-                        .filter(ReplacementNodes::stays)
-                        .flatMap(task -> SourceCheck.names(view, task).stream())
+                Stream.concat(
+                                view.tasks().onNode(nodeId).stream()
+                                        .filter(ReplacementNodes::stays)
+                                        .flatMap(task -> SourceCheck.names(view, task).stream()),
+                                new DrainRules(view).keptVolumes(nodeId))
                         .collect(Collectors.toSet()),
                 now));
         check = new ReplacementNodes(state, search);
@@ -73,10 +78,10 @@ public final class DrainPlan {
         unvisited = view.tasks().onNode(nodeId).stream()
                 .filter(ReplacementNodes::stays)
                 .collect(Collectors.groupingBy(Task::getServiceId));
-        interruption = new MoveInterruption(
-                broker,
-                node,
-                movingVolumes(unvisited.values().stream().flatMap(List::stream).toList()));
+        List<Volume> moving =
+                movingVolumes(unvisited.values().stream().flatMap(List::stream).toList());
+        interruption = new MoveInterruption(broker, node, moving);
+        leftData = new LeftData(view, node, moving);
     }
 
     private List<Volume> movingVolumes(List<Task> tasks) {
@@ -85,6 +90,19 @@ public final class DrainPlan {
                 .flatMap(task -> new VolumeUse(state).neededVolumes(task, nodeId).stream())
                 .filter(volume -> !volume.hasHostPath())
                 .toList();
+    }
+
+    /** Like {@link #run}, and also lists the data that stays on the node. */
+    public InterruptionPlan withLeftData() {
+        return InterruptionPlan.newBuilder()
+                .addAllLines(run())
+                .addAllLeftData(leftData.describe(this::hasFiles))
+                .build();
+    }
+
+    private boolean hasFiles(String volume) {
+        return search.filter(found -> found.state(volume, nodeId) == HostPathState.PATH_PRESENT)
+                .isPresent();
     }
 
     /** Returns a line for each service that is interrupted or blocks the drain, sorted by name. */
@@ -177,7 +195,8 @@ public final class DrainPlan {
                 && !rules.waitsForNode(task)
                 && (!rules.needsVolume(task)
                         || rules.movesData(task, nodeId)
-                                && rules.findMoveObstacle(task, nodeId).isEmpty());
+                                && rules.findMoveObstacle(task, nodeId, this::hasFiles)
+                                        .isEmpty());
     }
 
     private List<Node> withoutDrainedNode(Collection<Node> nodes) {
@@ -270,7 +289,7 @@ public final class DrainPlan {
             return Optional.of("stops on the node, and waits there with its " + (data.isEmpty() ? "volume" : data));
         }
         Optional<String> obstacle = tasks.stream()
-                .flatMap(task -> rules.findMoveObstacle(task, nodeId).stream())
+                .flatMap(task -> rules.findMoveObstacle(task, nodeId, this::hasFiles).stream())
                 .findFirst()
                 .or(() -> findMissingSource(service, unplaced)
                         .filter(any -> !state.nodes()

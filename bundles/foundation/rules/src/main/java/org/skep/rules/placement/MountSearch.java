@@ -80,7 +80,7 @@ public final class MountSearch implements AutoCloseable {
     }
 
     /** Waits for the responses, and cancels the remaining requests. */
-    MountSearch await() {
+    public MountSearch await() {
         try {
             for (Instant now = start; !isDone(now); now = now.plus(WAIT_INTERVAL)) {
                 Thread.sleep(WAIT_INTERVAL.toMillis());

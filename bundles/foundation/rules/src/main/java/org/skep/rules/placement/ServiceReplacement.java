@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.skep.protocol.BindMounts;
 import org.skep.protocol.ConfigReference;
 import org.skep.protocol.ContainerSpec;
+import org.skep.protocol.ImageName;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Service;
@@ -122,9 +123,7 @@ public final class ServiceReplacement extends Replacement {
 
     private static String program(ServiceSpec spec) {
         ContainerSpec container = spec.getTask().getContainer();
-        return container.getImage().replaceFirst("(:[^/@]*)?(@.*)?$", "")
-                + container.getCommandList()
-                + container.getArgsList();
+        return ImageName.repository(container.getImage()) + container.getCommandList() + container.getArgsList();
     }
 
     private static Set<String> identity(ServiceSpec spec) {
@@ -149,26 +148,6 @@ public final class ServiceReplacement extends Replacement {
         return spec.getTask().getContainer().getMountsList().stream()
                 .filter(mount -> BindMounts.holdsData(mount) || VolumeUse.isNamed(mount) && !mount.getReadonly())
                 .map(mount -> mount.getSource() + ":" + mount.getTarget());
-    }
-
-    /** Warns about a rename that leaves the old service running on the data of the new service. */
-    public static Stream<String> secondWriterWarnings(View view, List<Service> before, List<ServiceSpec> deployed) {
-        Set<String> oldNames = before.stream().map(Names::of).collect(Collectors.toSet());
-        Set<String> names =
-                deployed.stream().map(spec -> spec.getAnnotations().getName()).collect(Collectors.toSet());
-        return before.stream()
-                .filter(old -> !names.contains(Names.of(old))
-                        && view.services().get(old.getId()).isPresent()
-                        && runsTasks(old.getSpec()))
-                .flatMap(old -> deployed.stream()
-                        .filter(spec -> !oldNames.contains(spec.getAnnotations().getName()) && runsTasks(spec))
-                        .flatMap(spec -> writableMounts(spec)
-                                .filter(writableMounts(old.getSpec()).toList()::contains)
-                                .map(mount ->
-                                        "service " + Names.of(old) + " is not in the files, and writes to " + mount
-                                                + " beside the new service "
-                                                + spec.getAnnotations().getName()
-                                                + "; to rename a service, use --prune")));
     }
 
     /** Returns the old tasks as the first slots of the new service. The room of the old tasks counts as free anyway. */

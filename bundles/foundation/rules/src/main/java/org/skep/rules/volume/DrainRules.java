@@ -4,8 +4,13 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.skep.protocol.AnonymousVolume;
+import org.skep.protocol.LogPosition;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
@@ -15,6 +20,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.volume.KeptVolume;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.rules.DisabledPlugins;
@@ -39,6 +45,11 @@ public record DrainRules(View view) {
 
     /** Returns why the data that the drain would move with the task must stay. */
     public Optional<String> findMoveObstacle(Task task, String nodeId) {
+        return findMoveObstacle(task, nodeId, _ -> false);
+    }
+
+    /** @param hasFiles tests the name of an anonymous volume */
+    public Optional<String> findMoveObstacle(Task task, String nodeId, Predicate<String> hasFiles) {
         VolumeUse use = new VolumeUse(view);
         List<Volume> group = neededVolumes(task, nodeId).stream()
                 .filter(any -> movesData(task, nodeId))
@@ -53,11 +64,11 @@ public record DrainRules(View view) {
                     + RecoveryAdvice.movePaths(paths));
         }
         return group.stream()
-                .flatMap(volume -> findMoveObstacle(volume, nodeId).stream())
+                .flatMap(volume -> findMoveObstacle(volume, nodeId, hasFiles).stream())
                 .min(Comparator.naturalOrder());
     }
 
-    private Optional<String> findMoveObstacle(Volume volume, String nodeId) {
+    private Optional<String> findMoveObstacle(Volume volume, String nodeId, Predicate<String> hasFiles) {
         if (new DisabledPlugins(view).find(DisabledPlugins.VOLUMES).isPresent()) {
             return Optional.of("the move of volume " + Names.of(volume) + " requires \"plugin enable volumes\"");
         }
@@ -67,17 +78,57 @@ public record DrainRules(View view) {
                         .findFixedUser(volume, nodeId)
                         .map(other -> "service " + other + " also mounts volume " + Names.of(volume)
                                 + ", and cannot follow the data; remove that service first")
-                        .or(() -> findDataOutside(volume, nodeId));
+                        .or(() -> findDataOutside(volume, nodeId, hasFiles));
     }
 
-    /** Returns why files that a task has below its mount of the volume would not move with the volume. */
-    public Optional<String> findDataOutside(Volume volume, String nodeId) {
-        // Each task of a replica reports all its anonymous volumes, also those that only a rollback would use again.
+    /** Returns the names of the anonymous volumes that would stay on the node if the volume's tasks left. */
+    public Stream<String> anonymousVolumes(Volume volume, String nodeId) {
+        return newestTasks(volume, nodeId)
+                .flatMap(task -> task.getStatus().getAnonymousVolumesList().stream())
+                .filter(anonymous -> !anonymous.getRenewed()
+                        && !anonymous.getUnused()
+                        && !anonymous.getName().isEmpty())
+                .map(AnonymousVolume::getName);
+    }
+
+    /** Returns the names of all anonymous volumes and old copies that the node has reported. */
+    public Stream<String> keptVolumes(String nodeId) {
+        return view.nodes().get(nodeId).stream()
+                .flatMap(node -> node.getDescription().getKeptVolumesList().stream())
+                .map(KeptVolume::getName);
+    }
+
+    /** Returns the last started task of each replica that has the volume on the node. */
+    private Stream<Task> newestTasks(Volume volume, String nodeId) {
+        return new VolumeUse(view)
+                .tasks(volume).stream()
+                        .filter(task -> task.getNodeId().equals(nodeId)
+                                && task.getDesiredState() != TaskState.REMOVE
+                                && task.getStatus().getReportsAnonymousVolumes()
+                                && isReplica(task))
+                        .collect(Collectors.toMap(
+                                task -> task.getServiceId() + "." + task.getSlot(),
+                                task -> task,
+                                BinaryOperator.maxBy(LogPosition.OLDEST_TASK_FIRST)))
+                        .values()
+                        .stream();
+    }
+
+    /**
+     * Returns why files of the volume's tasks would not move with the volume. An anonymous volume below the volume's
+     * mount counts as having files, also if only a rollback would use it again.
+     *
+     * @param hasFiles tests the name of an anonymous volume
+     */
+    public Optional<String> findDataOutside(Volume volume, String nodeId, Predicate<String> hasFiles) {
+        Set<String> withFiles =
+                anonymousVolumes(volume, nodeId).filter(hasFiles).collect(Collectors.toSet());
         Stream<String> kept = view.tasks().onNode(nodeId).stream()
                 .filter(task -> task.getDesiredState() != TaskState.REMOVE)
                 .flatMap(task -> task.getStatus().getAnonymousVolumesList().stream()
-                        .filter(anonymous -> !anonymous.getRenewed()
-                                && anonymous.getCoveredVolumesList().contains(Names.of(volume)))
+                        .filter(anonymous -> withFiles.contains(anonymous.getName())
+                                || !anonymous.getRenewed()
+                                        && anonymous.getCoveredVolumesList().contains(Names.of(volume)))
                         .map(anonymous -> describeAnonymous(task, anonymous.getTarget(), volume)));
         Stream<String> unknown = new VolumeUse(view)
                 .tasks(volume).stream()
@@ -96,7 +147,7 @@ public record DrainRules(View view) {
     private static String describeAnonymous(Task task, String target, Volume volume) {
         return "service " + Sources.serviceName(task) + " has an anonymous volume at " + target
                 + ", which is not part of volume " + Names.of(volume)
-                + "; copy or dump its files, and then scale the service to 0, which deletes them";
+                + "; mount a named volume there, or scale the service to 0 for the move, which leaves its files as an old copy";
     }
 
     /** Returns whether the drain of the task's node leaves the task alone. */

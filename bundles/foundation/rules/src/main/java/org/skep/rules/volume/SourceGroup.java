@@ -291,11 +291,17 @@ public record SourceGroup(View view) {
 
     /** Returns whether the constraints of the source's services select different nodes, as for a database cluster. */
     public boolean isDivided(Volume volume) {
-        List<Task> constrained = new VolumeUse(view)
+        return selectDifferentNodes(new VolumeUse(view)
                 .users(volume)
                 .map(VolumeUse.User::task)
-                .filter(task -> hasConstraints(task) && !new Sources(view).isGlobal(task))
-                .filter(task -> haveCommonNode(Stream.of(task)))
+                .filter(task -> !new Sources(view).isGlobal(task))
+                .toList());
+    }
+
+    /** Ignores the tasks whose constraints select no node. */
+    boolean selectDifferentNodes(List<Task> tasks) {
+        List<Task> constrained = tasks.stream()
+                .filter(task -> hasConstraints(task) && haveCommonNode(Stream.of(task)))
                 .toList();
         return constrained.size() > 1 && !haveCommonNode(constrained.stream());
     }

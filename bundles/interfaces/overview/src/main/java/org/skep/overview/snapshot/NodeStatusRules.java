@@ -83,7 +83,11 @@ record NodeStatusRules(Node node, Supplier<Optional<DrainState>> drain) {
         state.slots().forEach(slot -> details.add(slot.reason()));
         details.addAll(leftData);
         return state.isDrained()
-                ? new Status(Kind.IDLE, leftData.isEmpty() ? "Drained" : "Drained, has data", details, "")
+                ? new Status(
+                        Kind.IDLE,
+                        leftData.isEmpty() ? "Drained" : "Drained, has data",
+                        details,
+                        leftData.isEmpty() ? "" : "\"node drain --dry-run " + name + "\" shows how to move the data")
                 : new Status(Kind.MOVING, "Draining", details, "");
     }
 

@@ -117,14 +117,14 @@ class PluginView implements SwarmView {
     @Override
     public List<NodeInfo> nodes() {
         return view.nodes().all().stream()
-                .<NodeInfo>map(StoredNodeInfo::new)
+                .<NodeInfo>map(node -> new StoredNodeInfo(view, node))
                 .sorted(Comparator.comparing(NodeInfo::hostname))
                 .toList();
     }
 
     @Override
     public Optional<NodeInfo> node(String id) {
-        return view.nodes().get(id).map(StoredNodeInfo::new);
+        return view.nodes().get(id).map(node -> new StoredNodeInfo(view, node));
     }
 
     @Override

@@ -12,9 +12,11 @@ import org.skep.protocol.NodeDescription;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
+import org.skep.rules.volume.OldCopies;
+import org.skep.store.View;
 
 /** Presents a node to plug-ins. */
-record StoredNodeInfo(Node node) implements NodeInfo {
+record StoredNodeInfo(View view, Node node) implements NodeInfo {
 
     @Override
     public String id() {
@@ -76,6 +78,16 @@ record StoredNodeInfo(Node node) implements NodeInfo {
                 .map(networking -> networking.getLanRanges().getRangesList().stream()
                         .map(range -> new LanRange(range.getEngineNetworkId(), range.getCidr()))
                         .toList());
+    }
+
+    @Override
+    public List<String> oldCopyOwners() {
+        return new OldCopies(view)
+                .onNode(node).stream()
+                        .map(OldCopies::describeOwner)
+                        .distinct()
+                        .sorted()
+                        .toList();
     }
 
     @Override

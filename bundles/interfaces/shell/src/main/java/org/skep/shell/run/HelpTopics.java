@@ -15,7 +15,7 @@ final class HelpTopics {
             Map.entry("Run applications", "stack service task compose"),
             Map.entry("Configure them", "secret config image login logout"),
             Map.entry("Publish sites", "route certificate network"),
-            Map.entry("Keep data", "volume backup backup-target"),
+            Map.entry("Keep data", "volume old-copy backup backup-target"),
             Map.entry("Get alerts", "alert notifier"),
             Map.entry("Manage hosts", "swarm node"),
             Map.entry("Grant access", "user context whoami"),

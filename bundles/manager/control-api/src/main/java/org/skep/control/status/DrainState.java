@@ -11,7 +11,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
-import org.skep.protocol.HostPaths;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
@@ -160,12 +159,7 @@ public record DrainState(Node node, List<Task> remaining, List<Volume> volumes, 
     public List<String> describeLeftData(String name) {
         List<Volume> moving = moving();
         return volumes.stream()
-                .filter(volume -> VolumeLocations.isCurrentOn(volume, node.getId())
-                        && !VolumeLocations.hasEngineDriver(volume)
-                        && !moving.contains(volume))
-                .filter(volume -> HostPaths.isVolume(volume)
-                        || VolumeLocations.records(volume).stream()
-                                .anyMatch(record -> record.getNodeId().equals(node.getId())))
+                .filter(volume -> VolumeLocations.hasLocalDataOn(volume, node.getId()) && !moving.contains(volume))
                 .map(volume -> "Node " + name + " still has data of " + VolumeLocations.describe(volume)
                         + (volume.getMove().getDrain()
                                         && !volume.getMove().getError().isEmpty()

@@ -2,6 +2,7 @@ package org.skep.control.server;
 
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.skep.rules.placement.DataGuard.Consent;
 import org.skep.store.Transaction;
 
 /** Aborts the transaction of a dry run. A dry run executes the same code as a real change. */
@@ -13,16 +14,19 @@ public final class DryRunAbort extends RuntimeException {
     }
 
     /** @param dryRun true to discard the transaction */
-    public static <T> T update(ManagerStore store, boolean dryRun, Function<Transaction, T> change) {
+    public static <T> T update(ManagerStore store, boolean dryRun, Consent consent, Function<Transaction, T> change) {
         if (!dryRun) {
-            return store.update(change);
+            return store.update(consent, change);
         }
         AtomicReference<T> result = new AtomicReference<>();
         try {
-            return store.dryRun(tx -> {
-                result.set(ManagerStore.withinCapacity(change).apply(tx));
-                throw new DryRunAbort();
-            });
+            return store.dryRun(
+                    consent,
+                    value -> {
+                        result.set(value);
+                        throw new DryRunAbort();
+                    },
+                    ManagerStore.withinCapacity(change));
         } catch (DryRunAbort e) {
             return result.get();
         }

@@ -1,12 +1,14 @@
 package org.skep.control.server;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
@@ -29,6 +31,9 @@ import org.skep.control.support.DynamicReference;
 import org.skep.protocol.StateMemory;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.rpc.ProposedId;
+import org.skep.rules.placement.DataGuard;
+import org.skep.rules.placement.DataGuard.Consent;
+import org.skep.rules.placement.MountSearch;
 import org.skep.store.Capacity;
 import org.skep.store.Consensus;
 import org.skep.store.Kind;
@@ -243,7 +248,11 @@ public final class ManagerStore implements StateMemory {
      * in the managers' memory is refused.
      */
     public <T> T update(Function<Transaction, T> change) {
-        return updateWithoutCapacityCheck(atMostOnce(withinCapacity(change)));
+        return update(Consent.NONE, change);
+    }
+
+    public <T> T update(Consent consent, Function<Transaction, T> change) {
+        return authorize(consent, atMostOnce(withinCapacity(change)));
     }
 
     /** A repeated call must not create its object again, even if another user has removed the object in between. */
@@ -260,16 +269,23 @@ public final class ManagerStore implements StateMemory {
 
     /** Like {@link #update}, for a change that checks the capacity itself. */
     public <T> T updateWithoutCapacityCheck(Function<Transaction, T> change) {
+        return authorize(Consent.NONE, change);
+    }
+
+    private <T> T authorize(Consent consent, Function<Transaction, T> change) {
         Optional<CallAuthorization> call = CallAuthorization.current();
-        return write(tx -> change.apply(limited(
-                call,
-                call.map(present -> present.check(tx))
-                        .filter(caller -> !caller.has(Permission.HOST_ACCESS))
-                        .<Transaction>map(caller -> new OperatorTransaction(
-                                new ContentCheckTransaction(tx),
-                                caller,
-                                call.get().scope(tx)))
-                        .orElse(new ContentCheckTransaction(tx)))));
+        return guard(
+                consent,
+                UnaryOperator.identity(),
+                tx -> change.apply(limited(
+                        call,
+                        call.map(present -> present.check(tx))
+                                .filter(caller -> !caller.has(Permission.HOST_ACCESS))
+                                .<Transaction>map(caller -> new OperatorTransaction(
+                                        new ContentCheckTransaction(tx),
+                                        caller,
+                                        call.get().scope(tx)))
+                                .orElse(new ContentCheckTransaction(tx)))));
     }
 
     private static Transaction limited(Optional<CallAuthorization> call, Transaction tx) {
@@ -293,14 +309,29 @@ public final class ManagerStore implements StateMemory {
      * Runs the transaction of a dry run. Skips the host access check, because operators may preview a change that they
      * may not deploy.
      *
-     * @param change must end by throwing an exception, so that nothing is written
+     * @param abort receives the result, and must throw an exception, so that nothing is written
      */
-    public <T> T dryRun(Function<Transaction, T> change) {
+    <T> T dryRun(Consent consent, UnaryOperator<T> abort, Function<Transaction, T> change) {
         Optional<CallAuthorization> call = CallAuthorization.current();
-        return write(tx -> {
+        return guard(consent, abort, tx -> {
             call.ifPresent(present -> present.check(tx));
             return change.apply(limited(call, tx));
         });
+    }
+
+    private <T> T guard(Consent consent, UnaryOperator<T> finish, Function<Transaction, T> change) {
+        Function<Optional<MountSearch>, T> attempt = search -> write(tx -> {
+            DataGuard guard = new DataGuard(tx);
+            T result = change.apply(guard);
+            guard.check(consent, search, () -> StackView.of(tx, callerScope(tx)));
+            return finish.apply(result);
+        });
+        try {
+            return attempt.apply(Optional.empty());
+        } catch (DataGuard.SearchRequired e) {
+            return attempt.apply(
+                    Optional.of(new MountSearch(broker(), localView().nodes().all(), e.names, Instant.now()).await()));
+        }
     }
 
     private <T> T write(Function<Transaction, T> change) {

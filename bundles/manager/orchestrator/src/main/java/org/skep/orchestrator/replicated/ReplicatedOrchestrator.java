@@ -18,6 +18,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.rules.CheckedUpdates;
+import org.skep.rules.volume.Sources;
 import org.skep.store.View;
 
 /** Orchestrates replicated services. */
@@ -41,6 +42,10 @@ public final class ReplicatedOrchestrator implements ModeOrchestrator {
         } else {
             empty.forEach(slot -> remove(plan, slot));
             List<Slot> order = removalOrder(filled);
+            if (filled.stream().flatMap(slot -> slot.tasks().stream()).anyMatch(Sources::hasAnonymousData)) {
+                // Replicas return in the lowest free slots, and must find their own anonymous volumes.
+                order.sort(Comparator.comparing(Slot::key).reversed());
+            }
             // A new canary in another slot would have to pass the checks again.
             order.sort(Comparator.comparing(slot -> hasCanary(service, slot)));
             order.subList(0, (int) -replicaDeficit).forEach(slot -> remove(plan, slot));

@@ -28,6 +28,7 @@ import org.skep.rules.placement.PlacementNode;
 import org.skep.rules.placement.SourceCheck;
 import org.skep.rules.placement.TaskRequirements;
 import org.skep.rules.volume.DrainRules;
+import org.skep.rules.volume.OldCopies;
 import org.skep.rules.volume.VolumeIndexes;
 import org.skep.rules.volume.VolumeLease;
 import org.skep.rules.volume.VolumeUse;
@@ -229,9 +230,7 @@ public final class DrainMoves {
                 .filter(node -> requirements.stream()
                         .allMatch(required ->
                                 NodeFilter.findRejecting(node, required).isEmpty()))
-                .filter(node -> group.stream()
-                        .noneMatch(volume -> VolumeLocations.mustKeepData(volume, node.nodeId())
-                                || VolumeLocations.hasKeptExternalData(volume, node.nodeId())))
+                .filter(node -> group.stream().noneMatch(volume -> OldCopies.isInTheWay(volume, node.node())))
                 .sorted(order.thenComparing(PlacementNode::nodeId))
                 .toList();
     }

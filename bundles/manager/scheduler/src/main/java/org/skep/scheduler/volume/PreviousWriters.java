@@ -59,6 +59,7 @@ public final class PreviousWriters {
                 .by(WRITERS)
                 .get(source)
                 .filter(task -> task.getDesiredState() == TaskState.REMOVE
+                        || task.getResting()
                         || view.services().get(task.getServiceId()).isEmpty())
                 .filter(task -> view.nodes()
                         .get(task.getNodeId())

@@ -8,6 +8,7 @@ import org.skep.protocol.TaskState;
 import org.skep.rules.placement.NodeFilter;
 import org.skep.rules.placement.PlacementNode;
 import org.skep.rules.placement.TaskRequirements;
+import org.skep.rules.volume.OldCopies;
 import org.skep.rules.volume.Sources;
 import org.skep.store.View;
 
@@ -34,12 +35,18 @@ record SlotHistory(View view, Task task, Optional<Task> previous) {
                         && other.getStatus().getState() != TaskState.REJECTED);
     }
 
-    /** Returns the node on which a stopped task has left an anonymous volume for this task. */
+    /** Returns the node on which a stopped task, or a removed replica, has left an anonymous volume for this task. */
     Optional<String> nodeOfAnonymousData() {
         return view.tasks()
                 .get(task.getPredecessorId())
                 .filter(predecessor -> !PlacementNode.active(predecessor) && Sources.hasAnonymousData(predecessor))
-                .map(Task::getNodeId);
+                .map(Task::getNodeId)
+                .or(() -> new OldCopies(view)
+                        .findNodeOfReplica(task)
+                        .filter(_ -> view.tasks()
+                                .get(task.getPredecessorId())
+                                .filter(PlacementNode::active)
+                                .isEmpty()));
     }
 
     /** The resources of the previous task count as free, because they are released before the new task starts. */

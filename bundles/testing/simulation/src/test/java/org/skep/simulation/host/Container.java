@@ -31,7 +31,7 @@ public final class Container implements TaskController {
     /** An image with this name declares a {@code VOLUME}, which is empty unless the tag is {@code filled}. */
     public static final String IMAGE_WITH_VOLUME = "cache";
 
-    private static final String IMAGE_VOLUME = "/image/volume";
+    public static final String IMAGE_VOLUME = "/image/volume";
     private static final int WORK_SECONDS = 15;
 
     public final TaskDescription task;

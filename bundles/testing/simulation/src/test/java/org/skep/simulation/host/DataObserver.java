@@ -8,6 +8,9 @@ public interface DataObserver {
 
     default void restored(String volume, Data data) {}
 
+    /** Runs after a host has removed a volume. */
+    default void removed(String volume, Data data) {}
+
     /** @param current the data whose backup has applied the retention */
     default void expired(Data snapshot, Data current) {}
 

@@ -155,8 +155,9 @@ public final class Host {
     public void startDaemon() {
         if (agent.isEmpty()) {
             time.bootId = bootId();
-            agent = Optional.of(new TaskAgent(config, new SwarmMembership(nodeId, "cluster"), drivers, time));
-            agent.get().session.describe(describe());
+            agent = Optional.of(
+                    new TaskAgent(config, new SwarmMembership(nodeId, "cluster"), drivers, time, this::report));
+            report();
             setLeader(leader);
         }
     }
@@ -185,6 +186,12 @@ public final class Host {
     public void setLeader(Optional<Dispatcher> value) {
         leader = value;
         agent.ifPresent(running -> running.session.setDispatcher(leader.filter(any -> !partitioned)));
+    }
+
+    private void report() {
+        agent.ifPresent(running -> running.session.describe(describe().toBuilder()
+                .addAllKeptVolumes(running.keptVolumes.report())
+                .build()));
     }
 
     private NodeDescription describe() {

@@ -7,11 +7,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.skep.agent.request.VolumeDeleter;
 import org.skep.agent.request.VolumeReporter;
 import org.skep.agent.task.TaskAttachments;
 import org.skep.agent.volume.ModificationTimes;
 import org.skep.api.SkepException;
-import org.skep.api.volume.VolumeDescription;
 import org.skep.control.server.NodeCall;
 import org.skep.protocol.Times;
 import org.skep.protocol.reach.FromNode;
@@ -90,6 +90,7 @@ public final class HostRequests implements NodeRequestBroker {
     private FromNode.Builder respond(Host host, ReachRequest request, MessageSink<FromNode> responses)
             throws IOException, InterruptedException {
         TaskAttachments attachments = host.agent.orElseThrow().attachments;
+        VolumeDeleter deleter = new VolumeDeleter(host.agent.orElseThrow().keptVolumes);
         host.time.bootId = host.bootId();
         FromNode.Builder response = FromNode.newBuilder();
         switch (request.getWhatCase()) {
@@ -97,12 +98,8 @@ public final class HostRequests implements NodeRequestBroker {
                 response.getImagePullBuilder()
                         .setError(pull(host, request.getImagePull().getImage()));
             case VOLUME_QUERY -> response.setVolumeReport(report(attachments, request.getVolumeQuery()));
-            case VOLUME ->
-                response.getVolumeBuilder()
-                        .addAllTaskIds(attachments.deleteVolumeIfUnused(
-                                "local",
-                                new VolumeDescription(request.getVolume().getName(), Map.of()),
-                                request.getVolume().getExternal()));
+            case VOLUME -> response.setVolume(deleter.delete(request.getVolume()));
+            case OLD_COPY -> response.setVolume(host.volumes.followRename(request.getOldCopy(), deleter::perform));
             case VOLUME_BACKUP -> response.setVolumeBackup(repository.perform(host, request.getVolumeBackup()));
             case VOLUME_TRANSFER -> {
                 transfer(host, request.getVolumeTransfer(), responses);

@@ -16,6 +16,8 @@ import org.skep.api.runtime.PathStatus;
 import org.skep.api.runtime.RuntimeVolume;
 import org.skep.api.runtime.RuntimeVolumes;
 import org.skep.api.runtime.SharedPaths;
+import org.skep.protocol.reach.VolumeAnswer;
+import org.skep.protocol.volume.OldCopyStep;
 
 /** The volumes of a {@link SimulatedEngine}. Each has a real directory, which the agent inspects and marks. */
 public final class SimulatedVolumes implements RuntimeVolumes {
@@ -39,6 +41,10 @@ public final class SimulatedVolumes implements RuntimeVolumes {
         return Optional.ofNullable(contents.get(name));
     }
 
+    public List<Data> all() {
+        return List.copyOf(contents.values());
+    }
+
     /** Creates a missing volume, as the start of a container does. */
     public Data open(String name) {
         if (!contents.containsKey(name)) {
@@ -59,6 +65,20 @@ public final class SimulatedVolumes implements RuntimeVolumes {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    interface Step {
+        VolumeAnswer perform(OldCopyStep step) throws InterruptedException;
+    }
+
+    /** The agent renames the real directory. */
+    VolumeAnswer followRename(OldCopyStep step, Step agent) throws InterruptedException {
+        Optional<Data> renamed = read(step.getRename());
+        VolumeAnswer response = agent.perform(step);
+        if (step.hasRename() && response.equals(VolumeAnswer.getDefaultInstance())) {
+            contents.put(step.getNewName(), renamed.orElseThrow());
+        }
+        return response;
     }
 
     private Path directory(String name) {
@@ -119,7 +139,9 @@ public final class SimulatedVolumes implements RuntimeVolumes {
 
     @Override
     public void remove(String name) {
-        contents.remove(name);
+        Optional.ofNullable(contents.remove(name))
+                .filter(_ -> Files.exists(directory(name).resolve("data")))
+                .ifPresent(data -> host.dataObserver.removed(name, data));
         downloaded.remove(name);
         external.remove(name);
         try {

@@ -70,6 +70,7 @@ import org.skep.shell.commands.stack.StackRollback;
 import org.skep.shell.commands.swarm.SwarmRebalance;
 import org.skep.shell.commands.swarm.SwarmUpdate;
 import org.skep.shell.commands.testing.FakeFeatures;
+import org.skep.shell.commands.volume.VolumeCreate;
 import org.skep.shell.commands.volume.VolumeDataCommand;
 import org.skep.shell.commands.volume.VolumeRm;
 import org.skep.shell.commands.volume.VolumeUpdate;
@@ -78,6 +79,9 @@ import org.skep.volumes.command.VolumeBackup;
 import org.skep.volumes.command.VolumeCancel;
 import org.skep.volumes.command.VolumeMoveCommand;
 import org.skep.volumes.command.VolumeRestore;
+import org.skep.volumes.oldcopy.OldCopyLs;
+import org.skep.volumes.oldcopy.OldCopyRecover;
+import org.skep.volumes.oldcopy.OldCopyRm;
 
 /** Runs the real shell commands and the real endpoints of Docker's API against a {@link SimulatedManager}. */
 public final class Clients implements AutoCloseable {
@@ -180,7 +184,11 @@ public final class Clients implements AutoCloseable {
             case "volume restore" -> new VolumeRestore(control);
             case "volume cancel" -> new VolumeCancel(control);
             case "volume data" -> new VolumeDataCommand(control);
+            case "volume create" -> new VolumeCreate(control);
             case "volume rm" -> new VolumeRm(control);
+            case "old-copy ls" -> new OldCopyLs(control);
+            case "old-copy rm" -> new OldCopyRm(control);
+            case "old-copy recover" -> new OldCopyRecover(control);
             case "stack rm" -> new StackRm(control);
             case "secret create" -> new SecretCreate(control);
             case "secret update" -> new SecretUpdate(control);

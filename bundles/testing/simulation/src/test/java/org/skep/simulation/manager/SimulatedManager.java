@@ -85,6 +85,7 @@ import org.skep.volumes.backup.FailoverReconciler;
 import org.skep.volumes.backup.VolumeBackupOperations;
 import org.skep.volumes.move.MoveController;
 import org.skep.volumes.move.VolumeMoveOperations;
+import org.skep.volumes.oldcopy.OldCopyOperations;
 
 /** The real store, Control API, leader loops and controllers. The manager runs no tasks. */
 public final class SimulatedManager implements AutoCloseable {
@@ -121,6 +122,7 @@ public final class SimulatedManager implements AutoCloseable {
                 MEMBERSHIP, store, new FakeConsensus(MEMBERSHIP.nodeId()), extensions, loops.clock());
         stacks = StacksFixture.install(control, extensions, loops.clock());
         control.methods().bindProvider(new VolumeMoveOperations(control.store()));
+        control.methods().bindProvider(new OldCopyOperations(control.store(), control.volumes()));
         DataTableOperations dataTable = new DataTableOperations(control.store());
         dataTable.bindPredictor(new FailoverPredictor(loops.clock()));
         control.methods().bindProvider(dataTable);

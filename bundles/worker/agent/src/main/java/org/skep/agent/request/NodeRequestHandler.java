@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import org.skep.agent.support.DriverRegistry;
 import org.skep.agent.support.InterruptibleWork;
 import org.skep.agent.task.ControllerHandle;
+import org.skep.agent.task.KeptVolumes;
 import org.skep.agent.task.TaskAttachments;
 import org.skep.agent.task.TaskManager;
 import org.skep.api.ErrorCodes;
@@ -39,6 +40,7 @@ public final class NodeRequestHandler {
     private final ImagePullHandler images;
     private final TaskAttachments attachments;
     private final VolumeReporter volumeReporter;
+    private final VolumeDeleter volumeDeleter;
     private final SwarmAccessCopy userAccessCopy;
     private final ArchivedLogDeleter logDeleter;
     private final List<NodeRequestProvider> providers;
@@ -51,7 +53,7 @@ public final class NodeRequestHandler {
             Supplier<List<TaskManager>> allTasks,
             NetworkProbe networkProbe,
             DriverRegistry drivers,
-            TaskAttachments attachments,
+            KeptVolumes keptVolumes,
             SwarmAccessCopy userAccessCopy,
             ArchivedLogDeleter logDeleter,
             List<NodeRequestProvider> providers) {
@@ -61,7 +63,8 @@ public final class NodeRequestHandler {
 
         this.networkProbe = networkProbe;
         this.images = new ImagePullHandler(drivers);
-        this.attachments = attachments;
+        this.attachments = keptVolumes.attachments();
+        this.volumeDeleter = new VolumeDeleter(keptVolumes);
         this.volumeReporter = new VolumeReporter(attachments);
         this.userAccessCopy = userAccessCopy;
         this.logDeleter = logDeleter;
@@ -98,7 +101,14 @@ public final class NodeRequestHandler {
                             request,
                             session,
                             () -> FromNode.newBuilder()
-                                    .setVolume(new VolumeDeleter(attachments).delete(request.getVolume()))
+                                    .setVolume(volumeDeleter.delete(request.getVolume()))
+                                    .build());
+                case OLD_COPY ->
+                    respondInBackground(
+                            request,
+                            session,
+                            () -> FromNode.newBuilder()
+                                    .setVolume(volumeDeleter.perform(request.getOldCopy()))
                                     .build());
                 case VOLUME_QUERY ->
                     respondInBackground(

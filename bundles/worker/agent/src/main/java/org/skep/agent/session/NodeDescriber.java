@@ -39,6 +39,7 @@ import org.skep.protocol.Resources;
 import org.skep.protocol.access.SwarmUser;
 import org.skep.protocol.plugin.HostPlugin;
 import org.skep.protocol.upgrade.HostVersion;
+import org.skep.protocol.volume.KeptVolume;
 import org.skep.template.task.TaskTemplates;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,6 +77,7 @@ public final class NodeDescriber {
     private Instant nextImageList = Instant.MIN;
     private boolean runtimeUnavailable;
     private volatile Map<String, String> volumeProblems = Map.of();
+    private volatile Supplier<List<KeptVolume>> keptVolumes = List::of;
 
     /**
      * @param containers the standalone containers of this host on overlay networks
@@ -141,6 +143,10 @@ public final class NodeDescriber {
         pluginSwitches = switches;
     }
 
+    public void setKeptVolumes(Supplier<List<KeptVolume>> volumes) {
+        keptVolumes = volumes;
+    }
+
     public void setVolumeProblems(Map<String, String> problems) {
         volumeProblems = problems;
     }
@@ -194,6 +200,7 @@ public final class NodeDescriber {
                 .setBootId(bootId)
                 .setHostId(hostId)
                 .putAllVolumeProblems(volumeProblems)
+                .addAllKeptVolumes(keptVolumes.get())
                 .addAllLocalDataDrivers(drivers.localDataDriverNames())
                 .addAllTemporaryDataDrivers(drivers.temporaryDataDriverNames())
                 .addAllLocalImages(localImages)

@@ -19,8 +19,12 @@ import org.skep.protocol.AnonymousVolume;
 import org.skep.protocol.BindMounts;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Mount;
+import org.skep.protocol.Names;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskStatus;
+import org.skep.protocol.volume.KeptVolume;
+import org.skep.protocol.worker.KeptVolumeFile.Entry;
 import org.skep.protocol.worker.ReplicaVolume;
 import org.skep.protocol.worker.WorkerTask;
 
@@ -51,13 +55,57 @@ record AnonymousVolumes(WorkerTask record) {
 
     /** Returns the volumes that this task can get from its predecessor. */
     Map<String, ReplicaVolume> inheritable(WorkerTask predecessor) {
-        if (generation(record.getTask()) > generation(predecessor.getTask())) {
-            return Map.of();
-        }
+        return generation(record.getTask()) > generation(predecessor.getTask())
+                ? Map.of()
+                : usable(new AnonymousVolumes(predecessor).all());
+    }
+
+    /** Returns the volumes that the task's replica has left on this node. */
+    Map<String, ReplicaVolume> returning(List<Entry> oldestFirst) {
+        Task task = record.getTask();
+        Map<String, ReplicaVolume> volumes = new TreeMap<>();
+        oldestFirst.stream()
+                .filter(entry -> !isTemporary()
+                        && !entry.getVolume().getRenewed()
+                        && entry.getVolume().getServiceId().equals(task.getServiceId())
+                        && entry.getVolume().getSlot() == task.getSlot()
+                        && entry.getGeneration() >= generation(task))
+                .forEach(entry -> volumes.put(entry.getVolume().getTarget(), entry.getReplica()));
+        return usable(volumes);
+    }
+
+    /** Returns the entry of one of the task's volumes in the node's list. */
+    Entry toEntry(String target, ReplicaVolume volume) {
+        Task task = record.getTask();
+        return Entry.newBuilder()
+                .setVolume(KeptVolume.newBuilder()
+                        .setName(volume.getName())
+                        .setServiceId(task.getServiceId())
+                        .setSlot(task.getSlot())
+                        .setService(task.getServiceAnnotations().getName())
+                        .setTarget(target)
+                        .setRenewed(volume.getRenewed() || isTemporary())
+                        .setNamed(volume.getNamed())
+                        .setOfPlugin(!volume.getDriver().getName().equals(LOCAL.getName()))
+                        .setTaskIndex(task.getMeta().getCreatedIndex()))
+                .setReplica(volume)
+                .setGeneration(generation(task))
+                .build();
+    }
+
+    /** Each run of a job, a step or a one-off command has new volumes. */
+    private boolean isTemporary() {
+        Task task = record.getTask();
+        return task.hasJobIteration()
+                || PreStartSteps.isStep(task)
+                || task.getServiceAnnotations().containsLabels(Names.ONE_OFF_LABEL);
+    }
+
+    private Map<String, ReplicaVolume> usable(Map<String, ReplicaVolume> volumes) {
         Map<String, Mount> declared = declared();
         // A reused container keeps all its mounts.
         boolean resumes = !record.getTask().getResumes().isEmpty();
-        Map<String, ReplicaVolume> volumes = new AnonymousVolumes(predecessor).all();
+
         volumes.entrySet().removeIf(entry -> {
             Driver driver = driver(declared.getOrDefault(entry.getKey(), Mount.getDefaultInstance()));
             return !driver.equals(entry.getValue().getDriver())
@@ -176,6 +224,7 @@ record AnonymousVolumes(WorkerTask record) {
         new TreeMap<>(record.getAnonymousVolumesMap())
                 .forEach((target, volume) -> builder.addAnonymousVolumes(AnonymousVolume.newBuilder()
                         .setTarget(target)
+                        .setName(volume.getName())
                         .setRenewed(volume.getRenewed())
                         .setUnused(volume.getUnused())
                         .addAllCoveredVolumes(volume.getCoveredVolumesList())));

@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.agent.state.TaskRecord;
+import org.skep.agent.support.InterruptibleWork;
+import org.skep.agent.volume.KeptVolumeStore;
 import org.skep.agent.volume.NodeVolumes;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.RuntimeDriver;
@@ -17,12 +20,14 @@ import org.skep.api.volume.VolumeDescription;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.volume.KeptVolume;
+import org.skep.protocol.worker.KeptVolumeFile.Entry;
 import org.skep.protocol.worker.ReplicaVolume;
 import org.skep.protocol.worker.WorkerTask;
 
 /**
- * Passes anonymous volumes from a task to its replacement on this node. A volume exists while the record of any task
- * refers to the volume. All methods except {@link #register} may block.
+ * Passes anonymous volumes from a task to the replica's next task on this node. When no task refers to a volume any more,
+ * the volume is deleted if it is empty, and otherwise stays as an old copy. All methods may block.
  */
 final class ReplicaVolumeTracker {
 
@@ -30,27 +35,40 @@ final class ReplicaVolumeTracker {
 
     private final NodeVolumes volumes;
     private final DriverCallTracker calls;
+    private final KeptVolumeStore kept;
     private final Map<String, LocalTask> tasksById = new ConcurrentHashMap<>();
 
     /** Serializes the changes of one replica's volumes. */
     private final KeyedLock locks = new KeyedLock();
 
-    ReplicaVolumeTracker(NodeVolumes volumes, DriverCallTracker calls) {
+    ReplicaVolumeTracker(NodeVolumes volumes, DriverCallTracker calls, KeptVolumeStore kept) {
+        this.kept = kept;
         this.volumes = volumes;
         this.calls = calls;
     }
 
     void register(TaskRecord record, ControllerHandle controller) {
         tasksById.put(record.task().getId(), new LocalTask(record, controller));
+        // Version 0.7.0 has no list.
+        AnonymousVolumes own = new AnonymousVolumes(record.content());
+        record.content().getAnonymousVolumesMap().forEach((target, volume) -> {
+            if (kept.find(volume.getName()).isEmpty()) {
+                kept.put(own.toEntry(target, volume));
+            }
+        });
     }
 
-    /** Gives a task its predecessor's volumes, unless a task that is meant to keep running has those volumes. */
+    /** Gives a task its replica's volumes, unless a task that is meant to keep running has those volumes. */
     void inherit(TaskRecord record) throws InterruptedException {
         try (KeyedLock.Handle lock = lock(record)) {
             LocalTask predecessor = tasksById.get(record.task().getPredecessorId());
             boolean hasOwnVolumes = record.content().getAnonymousVolumesCount() > 0
                     || record.content().getVolumePathsCount() > 0;
-            if (predecessor == null || hasOwnVolumes) {
+            if (hasOwnVolumes) {
+                return;
+            }
+            if (predecessor == null) {
+                take(record, new AnonymousVolumes(record.content()).returning(kept.all()));
                 return;
             }
             // The record lacks the volumes if version 0.6.0 has started the task, or if the start was interrupted.
@@ -60,15 +78,21 @@ final class ReplicaVolumeTracker {
                     storeMounted(predecessor.record(), controller.get());
                 }
             }
-            Map<String, ReplicaVolume> inherited = new AnonymousVolumes(record.content())
-                    .inheritable(predecessor.record().content());
-            boolean isFree = otherUsers(record, names(inherited)).stream().allMatch(ReplicaVolumeTracker::isEnding);
             WorkerTask previous = predecessor.record().content();
-            record.update(builder -> builder.putAllAnonymousVolumes(isFree ? inherited : Map.of())
-                    .clearUsedMounts()
+            AnonymousVolumes own = new AnonymousVolumes(record.content());
+            take(
+                    record,
+                    previous.getAnonymousVolumesCount() > 0 ? own.inheritable(previous) : own.returning(kept.all()));
+            record.update(builder -> builder.clearUsedMounts()
                     .addAllUsedMounts(previous.getUsedMountsList())
                     .clearUsedVolumeTargets()
                     .addAllUsedVolumeTargets(previous.getUsedVolumeTargetsList()));
+        }
+    }
+
+    private void take(TaskRecord record, Map<String, ReplicaVolume> inherited) {
+        if (otherUsers(record, names(inherited)).stream().allMatch(ReplicaVolumeTracker::isEnding)) {
+            record.update(builder -> builder.putAllAnonymousVolumes(inherited));
         }
     }
 
@@ -79,6 +103,14 @@ final class ReplicaVolumeTracker {
                         && !mount.getSource().isEmpty())
                 .map(Mount::getSource)
                 .collect(Collectors.toSet());
+        mounted.stream()
+                .flatMap(name -> kept.find(name).stream())
+                .map(Entry::toBuilder)
+                .forEach(entry -> {
+                    entry.getVolumeBuilder().setNamed(true).clearExpiresAt();
+                    entry.getReplicaBuilder().setNamed(true);
+                    kept.put(entry.build());
+                });
         for (LocalTask owner : mounted.isEmpty() ? List.<LocalTask>of() : tasksById.values()) {
             if (!Collections.disjoint(
                     mounted, names(new AnonymousVolumes(owner.record().content()).all()))) {
@@ -119,11 +151,16 @@ final class ReplicaVolumeTracker {
     }
 
     /** Leaves the recorded volumes to {@link #release}, because a later task may keep a volume without mounting it. */
-    void removeContainer(TaskRecord record, TaskController controller) {
+    void removeContainer(TaskRecord record, TaskController controller) throws InterruptedException {
+        if (record.content().getAnonymousVolumesCount() == 0 && !record.status().getReportsAnonymousVolumes()) {
+            try (KeyedLock.Handle lock = lock(record)) {
+                TaskAttachments.release(() -> storeMounted(record, controller));
+            }
+        }
         controller.remove(names(record.content().getAnonymousVolumesMap()));
     }
 
-    /** Deletes the volumes of a removed task that no other task refers to. */
+    /** Gives up the volumes of a removed task. */
     void release(TaskRecord record) throws InterruptedException {
         try (KeyedLock.Handle lock = lock(record)) {
             tasksById.remove(record.task().getId());
@@ -144,14 +181,60 @@ final class ReplicaVolumeTracker {
     }
 
     private void store(TaskRecord record, Map<String, ReplicaVolume> next) throws InterruptedException {
-        for (ReplicaVolume volume : new AnonymousVolumes(record.content()).all().values()) {
+        AnonymousVolumes own = new AnonymousVolumes(record.content());
+        for (ReplicaVolume volume : own.all().values()) {
             if (!volume.getNamed()
                     && !names(next).contains(volume.getName())
                     && otherUsers(record, Set.of(volume.getName())).isEmpty()) {
-                delete(record.task(), volume);
+                deleteIfEmpty(record.task(), volume);
             }
         }
+        next.forEach((target, volume) -> kept.put(own.toEntry(target, volume)));
         record.update(builder -> builder.clearAnonymousVolumes().putAllAnonymousVolumes(next));
+    }
+
+    /**
+     * Runs an action that takes a listed volume away from its replica, unless a task of the replica uses the volume.
+     *
+     * @param action returns the IDs of other tasks that use the volume
+     * @return the IDs of the tasks that have prevented the action
+     */
+    Set<String> giveUp(KeptVolume volume, InterruptibleWork.Work<Set<String>> action) throws InterruptedException {
+        try (KeyedLock.Handle lock = lock(volume.getServiceId(), volume.getSlot())) {
+            List<TaskRecord> holders = findHolders(volume).toList();
+            Set<String> users = holders.stream()
+                    .filter(holder -> uses(holder, volume))
+                    .map(holder -> holder.task().getId())
+                    .collect(Collectors.toSet());
+            users = users.isEmpty() ? action.run() : users;
+            if (users.isEmpty()) {
+                holders.forEach(holder -> holder.update(builder -> builder.removeAnonymousVolumes(volume.getTarget())));
+                kept.remove(volume.getName());
+            }
+            return users;
+        }
+    }
+
+    /** Returns whether a task that has not ended mounts the volume. */
+    boolean isInUse(KeptVolume volume) {
+        return findHolders(volume).anyMatch(holder -> uses(holder, volume));
+    }
+
+    private Stream<TaskRecord> findHolders(KeptVolume volume) {
+        return tasksById.values().stream()
+                .map(LocalTask::record)
+                .filter(record -> replicaVolume(record, volume).getName().equals(volume.getName()));
+    }
+
+    private static boolean uses(TaskRecord holder, KeptVolume volume) {
+        // A task that has not been prepared may be about to mount an unused volume again.
+        return !TaskStateMachine.isTerminal(holder.status().getState())
+                && (!replicaVolume(holder, volume).getUnused()
+                        || holder.status().getState() != TaskState.RUNNING);
+    }
+
+    private static ReplicaVolume replicaVolume(TaskRecord record, KeptVolume volume) {
+        return record.content().getAnonymousVolumesOrDefault(volume.getTarget(), ReplicaVolume.getDefaultInstance());
     }
 
     private List<Task> otherUsers(TaskRecord record, Set<String> names) {
@@ -179,10 +262,14 @@ final class ReplicaVolumeTracker {
     }
 
     private KeyedLock.Handle lock(TaskRecord record) throws InterruptedException {
-        return locks.lock(record.task().getServiceId() + "." + record.task().getSlot());
+        return lock(record.task().getServiceId(), record.task().getSlot());
     }
 
-    private void delete(Task task, ReplicaVolume volume) throws InterruptedException {
+    private KeyedLock.Handle lock(String serviceId, long slot) throws InterruptedException {
+        return locks.lock(serviceId + "." + slot);
+    }
+
+    private void deleteIfEmpty(Task task, ReplicaVolume volume) throws InterruptedException {
         String driver = volume.getDriver().getName();
         VolumeDescription description =
                 new VolumeDescription(volume.getName(), volume.getDriver().getOptionsMap());
@@ -190,8 +277,13 @@ final class ReplicaVolumeTracker {
                 task,
                 "volume driver " + driver + " to remove volume " + volume.getName(),
                 () -> volumes.drivers().volumeDriver(driver))) {
-            // The engine has created the volumes of an image, so those volumes lack Skep's label.
-            TaskAttachments.release(() -> volumes.delete(driver, description, /* external= */ true));
+            TaskAttachments.release(() -> {
+                if (!volumes.mayHaveFiles(driver, description)) {
+                    // The engine has created the volumes of an image, so those volumes lack Skep's label.
+                    volumes.delete(driver, description, /* external= */ true);
+                    kept.remove(volume.getName());
+                }
+            });
         }
     }
 }

@@ -56,7 +56,9 @@ record SourceInspector(DriverRegistry drivers, NodeVolumes volumes) {
     void addMissing(TaskRecord record) throws InterruptedException {
         for (Mount mount : record.task().getSpec().getContainer().getMountsList()) {
             try {
-                if (!record.status().containsDirectories(mount.getTarget())) {
+                // The engine sets the time of an empty volume when it copies the image's directory.
+                SourceDirectory known = record.status().getDirectoriesMap().get(mount.getTarget());
+                if (known == null || known.hasEmptySince()) {
                     inspect(record, mount).ifPresent(source -> store(record, mount, source));
                 }
             } catch (SkepException e) {

@@ -12,6 +12,7 @@ import org.skep.agent.state.TaskRecord;
 import org.skep.agent.support.DependencyUnavailableException;
 import org.skep.agent.support.DriverRegistry;
 import org.skep.agent.support.InterruptibleWork;
+import org.skep.agent.volume.KeptVolumeStore;
 import org.skep.agent.volume.NodeVolumes;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
@@ -66,10 +67,11 @@ public final class TaskAttachments {
     private final Map<String, Set<String>> taskIdsByVolume = new ConcurrentHashMap<>();
 
     /** @param awaitingDrivers whether the daemon has just started, so that more drivers may yet register */
-    public TaskAttachments(DriverRegistry drivers, SwarmNetworks networks, BooleanSupplier awaitingDrivers) {
+    public TaskAttachments(
+            DriverRegistry drivers, SwarmNetworks networks, KeptVolumeStore kept, BooleanSupplier awaitingDrivers) {
         this.drivers = drivers;
         this.volumes = new NodeVolumes(drivers);
-        this.replicaVolumes = new ReplicaVolumeTracker(volumes, calls);
+        this.replicaVolumes = new ReplicaVolumeTracker(volumes, calls, kept);
         this.volumeOwnership = new VolumeOwnership(drivers);
         this.networks = new TaskNetworks(drivers, networks, calls, awaitingDrivers);
     }
@@ -203,7 +205,7 @@ public final class TaskAttachments {
      * @param external whether to delete an engine volume that Skep did not create
      * @return the IDs of the tasks that use the volume; empty if no task prevented the deletion
      */
-    public Set<String> deleteVolumeIfUnused(String driverName, VolumeDescription volume, boolean external)
+    Set<String> deleteVolumeIfUnused(String driverName, VolumeDescription volume, boolean external)
             throws InterruptedException {
         return withUsers(volume.name(), users -> {
             if (users.isEmpty()) {

@@ -13,6 +13,7 @@ import org.skep.agent.support.BootId;
 import org.skep.agent.support.DependencyUnavailableException;
 import org.skep.agent.support.DriverRegistry;
 import org.skep.api.SkepException;
+import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
 import org.skep.api.runtime.PathIdentity;
 import org.skep.api.runtime.PathStatus;
@@ -21,17 +22,21 @@ import org.skep.api.runtime.RuntimeVolumes;
 import org.skep.api.runtime.SharedPaths;
 import org.skep.api.volume.VolumeDescription;
 import org.skep.api.volume.VolumeDriver;
+import org.skep.protocol.Times;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.SourceDirectory;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeDataOrBuilder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the data of volumes on this node. A local volume is in the engine if tasks run as containers, and in the state
  * directory otherwise. A volume that is already in the state directory stays there. All methods may block.
  */
 public record NodeVolumes(DriverRegistry drivers) {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeVolumes.class);
     private static final String LOCAL = VolumeLocations.LOCAL_DRIVER;
 
     /** The values of the local driver's {@code type} option that skepd mounts itself. */
@@ -131,9 +136,20 @@ public record NodeVolumes(DriverRegistry drivers) {
     }
 
     public static SourceDirectory directoryOf(VolumeData volume) {
-        return volume.getDirectory().isEmpty()
-                ? SourceDirectory.getDefaultInstance()
-                : directory(PathIdentity.of(Path.of(volume.getDirectory())));
+        if (volume.getDirectory().isEmpty()) {
+            return SourceDirectory.getDefaultInstance();
+        }
+        Path path = Path.of(volume.getDirectory());
+        SourceDirectory.Builder directory = directory(PathIdentity.of(path)).toBuilder();
+        try {
+            if (!volume.getHasContent()) {
+                directory.setEmptySince(
+                        Times.timestamp(Files.getLastModifiedTime(path).toInstant()));
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot read the modification time of {}", path, e);
+        }
+        return directory.build();
     }
 
     public static SourceDirectory directory(PathIdentity identity) {
@@ -291,6 +307,49 @@ public record NodeVolumes(DriverRegistry drivers) {
                     "");
         }
         engine().orElseThrow().remove(volume.name());
+    }
+
+    /** Deletes a temporary volume that the caller has filled with a copy, as for a restore test. */
+    public static void deleteScratch(RuntimeVolumes engine, String name) throws InterruptedException {
+        engine.remove(name);
+    }
+
+    /** Returns whether the deletion of a volume could lose files. The local driver stores no data if it has options. */
+    public boolean mayHaveFiles(String driver, VolumeDescription volume) throws InterruptedException {
+        return !driver.equals(LOCAL)
+                || volume.options().isEmpty() && describe(volume.name()).getHasContent();
+    }
+
+    /** Moves the files of a local volume that no task uses to a new volume on the same disk, without copying them. */
+    public void rename(String name, String newName) throws InterruptedException {
+        Path source = directory(name);
+        if (describe(newName).getExists()) {
+            throw SkepException.state(
+                    "VOLUME_EXISTS", "the node already has a volume " + newName, "choose another name");
+        }
+        Path target = inStateDirectory(name).equals(Optional.of(source))
+                ? localDriver().mount(new VolumeDescription(newName, Map.of()), "")
+                : create(newName);
+        try {
+            DurableFile.rename(source, target);
+            Files.createDirectory(source);
+            new MarkerFile(source).clear();
+        } catch (IOException e) {
+            deleteIfEmpty(newName);
+            throw SkepException.resource(
+                    "VOLUME_FAILED", "cannot move " + source + " to " + target + ": " + IoReasons.of(e), "", e);
+        }
+        deleteIfEmpty(name);
+    }
+
+    private void deleteIfEmpty(String name) throws InterruptedException {
+        try {
+            if (!describe(name).getHasContent()) {
+                delete(LOCAL, new VolumeDescription(name, Map.of()), /* external= */ true);
+            }
+        } catch (SkepException e) {
+            LOG.debug("cannot remove the empty volume {}: {}", name, e.getMessage());
+        }
     }
 
     private void deleteStagingDirectory(RuntimeVolumes.Stored volume) {

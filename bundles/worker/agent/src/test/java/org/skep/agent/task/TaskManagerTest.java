@@ -28,6 +28,7 @@ import org.skep.agent.secret.TaskSecretFiles;
 import org.skep.agent.state.TaskRecord;
 import org.skep.agent.state.TaskStateStore;
 import org.skep.agent.support.DriverRegistry;
+import org.skep.agent.volume.KeptVolumeStore;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.runtime.NodeRuntime;
@@ -80,7 +81,7 @@ class TaskManagerTest {
                         new DirectExecutor(),
                         Clock.systemUTC(),
                         drivers,
-                        new TaskAttachments(drivers, networks, () -> false),
+                        new TaskAttachments(drivers, networks, new KeptVolumeStore(stateDir, () -> {}), () -> false),
                         networks,
                         new TemplateExpander(TaskManagerTest::nodeFields),
                         new TaskSecretFiles(

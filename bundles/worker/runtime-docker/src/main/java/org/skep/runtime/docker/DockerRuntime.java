@@ -406,10 +406,13 @@ public final class DockerRuntime implements RuntimeDriver {
         LOG.info(
                 "Removing container {}, which belongs to no task of this node", String.join(" ", container.getNames()));
         try {
-            engine.callUninterruptibly(client -> client.removeContainerCmd(container.getId())
-                    .withForce(true)
-                    .withRemoveVolumes(true)
-                    .exec());
+            if (container.getState().equals("created")) {
+                EngineVolumes.discardContainer(engine, container.getId());
+            } else {
+                engine.callUninterruptibly(client -> client.removeContainerCmd(container.getId())
+                        .withForce(true)
+                        .exec());
+            }
         } catch (NotFoundException e) {
             LOG.debug("Container {} is already removed", container.getId());
         } catch (DockerException e) {

@@ -90,6 +90,9 @@ public final class ComposeUp implements ShellCommand, Validatable {
             description = "Recreate containers with new anonymous volumes")
     private boolean renewVolumes;
 
+    @Option(names = "--start-empty", description = "Let a mount with data switch to a new, empty volume or path")
+    private boolean startEmpty;
+
     @Option(names = "--no-deps", description = "Do not start the services' dependencies")
     private boolean noDeps;
 
@@ -212,7 +215,8 @@ public final class ComposeUp implements ShellCommand, Validatable {
                         noBuild,
                         forceRecreate,
                         renewVolumes ? named : Set.of(),
-                        removeOrphans));
+                        removeOrphans,
+                        startEmpty));
         if (dryRun) {
             return StackChanges.diffOutcome(launcher.dryRun(selected));
         }

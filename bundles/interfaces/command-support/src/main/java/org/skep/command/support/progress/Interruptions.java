@@ -1,5 +1,7 @@
 package org.skep.command.support.progress;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.skep.api.command.Outcome;
 import org.skep.protocol.control.InterruptionPlan;
 
@@ -9,8 +11,9 @@ public final class Interruptions {
     private Interruptions() {}
 
     public static Outcome describe(InterruptionPlan plan) {
-        return plan.getLinesCount() == 0
-                ? Outcome.text("no service is interrupted")
-                : new Outcome.Text(plan.getLinesList());
+        List<String> lines =
+                new ArrayList<>(plan.getLinesCount() == 0 ? List.of("no service is interrupted") : plan.getLinesList());
+        lines.addAll(plan.getLeftDataList());
+        return new Outcome.Text(lines);
     }
 }

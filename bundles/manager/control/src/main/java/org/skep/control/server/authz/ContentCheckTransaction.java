@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.rules.SpecsInUse;
+import org.skep.store.ForwardingView;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
 import org.skep.store.View;

@@ -2,6 +2,7 @@ package org.skep.control.server.authz;
 
 import com.google.protobuf.Message;
 import org.skep.rules.DisabledPlugins;
+import org.skep.store.ForwardingView;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
 

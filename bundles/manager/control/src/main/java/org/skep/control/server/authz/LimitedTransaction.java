@@ -16,6 +16,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.protocol.extension.PluginResource;
 import org.skep.protocol.revision.Revision;
+import org.skep.store.ForwardingView;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
 

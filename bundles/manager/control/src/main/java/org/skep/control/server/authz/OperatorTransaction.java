@@ -11,6 +11,7 @@ import org.skep.protocol.Network;
 import org.skep.protocol.Secret;
 import org.skep.protocol.Service;
 import org.skep.protocol.Volume;
+import org.skep.store.ForwardingView;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
 import org.skep.store.View;

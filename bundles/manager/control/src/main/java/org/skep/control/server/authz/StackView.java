@@ -19,6 +19,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.revision.Revision;
 import org.skep.rules.Revisions;
 import org.skep.rules.volume.VolumeUse;
+import org.skep.store.ForwardingView;
 import org.skep.store.Kind;
 import org.skep.store.Table;
 import org.skep.store.TaskTable;

@@ -30,7 +30,6 @@ import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.control.ControlGrpc;
-import org.skep.protocol.control.InterruptionPlan;
 import org.skep.protocol.control.NodeList;
 import org.skep.rules.RoleChangeValidator;
 import org.skep.rules.placement.DrainPlan;
@@ -98,14 +97,8 @@ public final class NodeOperations implements ControlMethods {
     public void register(MethodBindings api) {
         api.addUnary(ControlGrpc.getPlanDrainMethod(), call -> {
             View view = store.unfilteredView();
-            return InterruptionPlan.newBuilder()
-                    .addAllLines(new DrainPlan(
-                                    view,
-                                    Optional.of(store.broker()),
-                                    findByNameOrId(view, call.getReference()),
-                                    /* moveVolumes= */ true)
-                            .run())
-                    .build();
+            Node node = findByNameOrId(view, call.getReference());
+            return new DrainPlan(view, Optional.of(store.broker()), node, /* moveVolumes= */ true).withLeftData();
         });
         api.addList(
                 ControlGrpc.getListNodesMethod(),

@@ -42,6 +42,7 @@ import org.skep.rules.JobVersions;
 import org.skep.rules.OnDemandJobs;
 import org.skep.rules.Revisions;
 import org.skep.rules.ServiceWarnings;
+import org.skep.rules.placement.DataGuard.Consent;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 
@@ -246,7 +247,7 @@ public final class ServiceOperations implements ControlMethods {
                 .map(service -> target(view, service, revision).getSpec())
                 .map(List::of)
                 .ifPresent(specs -> extensions.validateRollback(store, specs, other -> false, Map.of()));
-        Service result = DryRunAbort.update(store, dryRun, tx -> {
+        Service result = DryRunAbort.update(store, dryRun, Consent.NONE, tx -> {
             Service service = getAtVersion(tx, id, version);
             Revision target = target(tx, service, revision);
             ServiceSpec spec = ServiceResolver.resolve(target.getSpec(), target.getSpec(), tx);

@@ -43,7 +43,7 @@ public final class VolumeController {
         storeLoops.add(new StoreLoop(
                 surveyLoop,
                 store,
-                EnumSet.of(Kind.VOLUME),
+                EnumSet.of(Kind.VOLUME, Kind.NODE),
                 new VolumePoller(store, new VolumeSurvey(store, broker, surveyLoop::now)::run)));
     }
 

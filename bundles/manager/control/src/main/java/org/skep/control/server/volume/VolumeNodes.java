@@ -16,6 +16,8 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
+import org.skep.protocol.reach.VolumeAnswer;
+import org.skep.protocol.reach.VolumeDeletion;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.SourceDirectory;
@@ -95,7 +97,7 @@ public record VolumeNodes(NodeRequestBroker broker, Work whileWaiting) {
     }
 
     /** Sends the query to all the nodes at once, and returns their reports by node ID. */
-    static Map<String, VolumeReport> queryAll(NodeRequestBroker broker, List<Node> nodes, VolumeQuery query) {
+    public static Map<String, VolumeReport> queryAll(NodeRequestBroker broker, List<Node> nodes, VolumeQuery query) {
         if (query.getNamesCount() == 0) {
             return Map.of();
         }
@@ -105,6 +107,31 @@ public record VolumeNodes(NodeRequestBroker broker, Work whileWaiting) {
                         (node, response) -> response.getVolumeReport(),
                         problem -> VolumeReport.newBuilder().setProblem(problem).build())
                 .send(nodes, QUERY_ALL_TIMEOUT);
+    }
+
+    /**
+     * Deletes the node's data of a volume of the local driver.
+     *
+     * @param external whether to delete an engine volume that Skep did not create
+     */
+    public void delete(Node node, String name, boolean external) throws InterruptedException {
+        change(
+                node,
+                ReachRequest.newBuilder()
+                        .setVolume(VolumeDeletion.newBuilder()
+                                .setName(name)
+                                .setDriver(VolumeLocations.LOCAL_DRIVER)
+                                .setExternal(external)));
+    }
+
+    /** Sends a request that fails if a task uses the volume. */
+    public void change(Node node, ReachRequest.Builder request) throws InterruptedException {
+        VolumeAnswer response = ask(node, request).getVolume();
+        check(
+                node,
+                response.getTaskIdsCount() > 0
+                        ? "the volume is in use by task " + response.getTaskIds(0)
+                        : response.getProblem());
     }
 
     public FromNode ask(Node node, ReachRequest.Builder request) throws InterruptedException {

@@ -52,7 +52,11 @@ public final class VolumePoller implements Reconciler {
     }
 
     private void schedule() {
-        if (!scheduled && !volumesOnNodes(store.view()).keys().isEmpty()) {
+        View view = store.view();
+        if (!scheduled
+                && (!volumesOnNodes(view).keys().isEmpty()
+                        || view.nodes().all().stream()
+                                .anyMatch(node -> node.getDescription().getKeptVolumesCount() > 0))) {
             scheduled = true;
             timers.after(LocationSchedule.INTERVAL, this::poll);
         }

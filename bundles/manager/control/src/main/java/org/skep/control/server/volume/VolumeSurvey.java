@@ -38,15 +38,18 @@ public final class VolumeSurvey {
     private final Store store;
     private final NodeRequestBroker broker;
     private final LocationSchedule schedule;
+    private final OldCopyExpiry expiry;
 
     public VolumeSurvey(Store store, NodeRequestBroker broker, InstantSource clock) {
         this.store = store;
         this.broker = broker;
         this.schedule = new LocationSchedule(clock);
+        this.expiry = new OldCopyExpiry(new VolumeNodes(broker, () -> {}), clock);
     }
 
     public void run() throws InterruptedException {
         HostPathSurvey.completeAll(store, broker);
+        expiry.run(store.view());
         schedule.visitDue(store.view(), this::tryVisit);
         List<Volume> unused = store.view().volumes().by(VolumeIndexes.HOST_PATHS).stream()
                 .filter(record -> isUnusedRecord(record, store.view()))

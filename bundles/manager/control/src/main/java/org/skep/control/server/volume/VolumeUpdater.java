@@ -32,7 +32,13 @@ record VolumeUpdater(ManagerStore store, List<SwarmBackupSchedules> schedules) {
     Volume update(UpdateVolumeRequest request) {
         Volume volume = find(store.view(), request.getReference());
 
-        if (!VolumeLocations.hasEngineDriver(volume)
+        boolean changesPlacement = !request.toBuilder()
+                .clearReference()
+                .clearSharedWriters()
+                .build()
+                .equals(UpdateVolumeRequest.getDefaultInstance());
+        if (changesPlacement
+                && !VolumeLocations.hasEngineDriver(volume)
                 && !volume.hasHostPath()
                 && !new Sources(store.view()).hasLocalData(volume.getSpec().getDriver(), Optional.of(volume))) {
             VolumeMoveValidator.requireTracked(volume);
@@ -75,7 +81,9 @@ record VolumeUpdater(ManagerStore store, List<SwarmBackupSchedules> schedules) {
         if (request.hasRestoreAfter()) {
             requested.setRestoreAfter(request.getRestoreAfter());
         }
-        Volume changed = RelocateSettings.apply(volume, requested.build());
+        Volume changed = RelocateSettings.apply(volume, requested.build()).toBuilder()
+                .setSharedWriters(request.hasSharedWriters() ? request.getSharedWriters() : volume.getSharedWriters())
+                .build();
         if (request.getRelocate() == RelocatePolicy.RESTORE) {
             RelocateSettings.requireRestorable(changed, new BackupSchedules(view, schedules));
         }

@@ -33,6 +33,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.file.FileReference;
 import org.skep.protocol.plugin.SwarmPlugin;
+import org.skep.rules.placement.DataGuard.Consent;
 
 /** Tests changes on a manager with a capacity of 12 MiB. */
 class CapacityCheckTest {
@@ -149,7 +150,7 @@ class CapacityCheckTest {
             assertRefused(
                     EXCEEDED,
                     DOES_NOT_FIT,
-                    () -> DryRunAbort.update(manager.access, dryRun, tx -> {
+                    () -> DryRunAbort.update(manager.access, dryRun, Consent.NONE, tx -> {
                         tx.create(config.build());
                         return List.of();
                     }));

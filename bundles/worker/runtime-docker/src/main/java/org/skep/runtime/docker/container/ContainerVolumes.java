@@ -12,7 +12,6 @@ import java.util.Set;
  *
  * @param targets the targets of all mounts
  * @param volumeNames the names of the engine's volumes by target, without the volumes that only bind a directory
- * @param createdNames the names of the volumes that the engine has created for this container
  * @param imageTargets the targets of the image's volumes that are anonymous volumes
  * @param mountedImageTargets the targets of the image's other volumes, at which Skep has requested a mount
  */
@@ -20,7 +19,7 @@ record ContainerVolumes(
         String imageId,
         Set<String> targets,
         Map<String, String> volumeNames,
-        Set<String> createdNames,
+
         Set<String> imageTargets,
         Set<String> mountedImageTargets) {
 
@@ -40,10 +39,10 @@ record ContainerVolumes(
             names.remove(normalize(target));
         });
         Set<String> imageTargets = new HashSet<>(names.keySet());
-        Map<String, String> created = new HashMap<>(names);
+
         for (JsonNode mount : inspected.at("/HostConfig/Mounts")) {
             String target = normalize(mount.path("Target").asText());
-            created.remove(target);
+
             // Of the volume mounts that Skep requests, only an inherited volume of the image has no options.
             if (mount.hasNonNull("VolumeOptions")) {
                 imageTargets.remove(target);
@@ -59,7 +58,6 @@ record ContainerVolumes(
                 inspected.path("Image").asText(),
                 Set.copyOf(targets),
                 Map.copyOf(names),
-                Set.copyOf(created.values()),
                 Set.copyOf(imageTargets),
                 Set.copyOf(mounted));
     }

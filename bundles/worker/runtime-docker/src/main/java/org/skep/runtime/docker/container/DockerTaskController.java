@@ -11,7 +11,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -495,21 +494,17 @@ public final class DockerTaskController implements TaskController {
 
     @Override
     public void remove() {
-        remove(Set.of());
+        remove(/* withVolumes= */ true);
     }
 
     @Override
     public void remove(Set<String> keptVolumes) {
+        remove(/* withVolumes= */ false);
+    }
+
+    private void remove(boolean withVolumes) {
         id().ifPresent(id -> {
-            // The engine deletes either all or none of the volumes that it has created for a container.
-            removeContainer(
-                    id,
-                    keptVolumes.isEmpty()
-                            || Collections.disjoint(
-                                    keptVolumes,
-                                    volumes()
-                                            .map(ContainerVolumes::createdNames)
-                                            .orElse(Set.of())));
+            removeContainer(id, withVolumes);
             resolverFiles.delete(lifecycle.eventTaskId());
         });
         lifecycle.onRemoved();
@@ -522,10 +517,12 @@ public final class DockerTaskController implements TaskController {
 
     private void removeContainer(String id, boolean withVolumes) {
         try {
-            engine.callUninterruptibly(client -> client.removeContainerCmd(id)
-                    .withForce(true)
-                    .withRemoveVolumes(withVolumes)
-                    .exec());
+            if (withVolumes) {
+                EngineVolumes.discardContainer(engine, id);
+            } else {
+                engine.callUninterruptibly(
+                        client -> client.removeContainerCmd(id).withForce(true).exec());
+            }
         } catch (NotFoundException e) {
             LOG.debug("The container of task {} is gone already", task.name());
         } catch (DockerException e) {

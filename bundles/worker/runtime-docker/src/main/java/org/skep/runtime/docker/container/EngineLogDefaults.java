@@ -108,10 +108,7 @@ public final class EngineLogDefaults implements LogSizeLimiter.Defaults {
 
     private void removeProbe() {
         try {
-            engine.callUninterruptibly(client -> client.removeContainerCmd(probeName)
-                    .withForce(true)
-                    .withRemoveVolumes(true)
-                    .exec());
+            EngineVolumes.discardContainer(engine, probeName);
         } catch (NotFoundException e) {
             LOG.debug("Container {} does not exist", probeName);
         } catch (DockerException e) {

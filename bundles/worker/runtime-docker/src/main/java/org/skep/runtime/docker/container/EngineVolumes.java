@@ -211,6 +211,17 @@ public record EngineVolumes(EngineGateway engine, Function<Callable<List<String>
         });
     }
 
+    /**
+     * Removes a container together with the volumes that the engine has created for it. Use this only for a container
+     * whose volumes cannot have a task's data, such as a container that has never started.
+     */
+    public static void discardContainer(EngineGateway engine, String id) {
+        engine.callUninterruptibly(client -> client.removeContainerCmd(id)
+                .withForce(true)
+                .withRemoveVolumes(true)
+                .exec());
+    }
+
     private List<String> taskContainerIds(String volume) throws InterruptedException {
         return containers(volume, true).stream()
                 .filter(container -> container.getLabels().containsKey(OwnerLabels.NODE))
@@ -220,7 +231,7 @@ public record EngineVolumes(EngineGateway engine, Function<Callable<List<String>
 
     private static boolean tryRemoveContainer(DockerClient client, String id) {
         try {
-            client.removeContainerCmd(id).withRemoveVolumes(true).exec();
+            client.removeContainerCmd(id).exec();
             return true;
         } catch (NotFoundException | ConflictException e) {
             return false;

@@ -155,10 +155,7 @@ public final class ImageProbe {
 
     private void remove(String name) {
         try {
-            engine.callUninterruptibly(client -> client.removeContainerCmd(name)
-                    .withForce(true)
-                    .withRemoveVolumes(true)
-                    .exec());
+            EngineVolumes.discardContainer(engine, name);
         } catch (NotFoundException e) {
             LOG.debug("Container {} does not exist", name);
         }

@@ -1,4 +1,4 @@
-package org.skep.control.server.authz;
+package org.skep.store;
 
 import java.util.Optional;
 import org.skep.protocol.Cluster;
@@ -10,14 +10,9 @@ import org.skep.protocol.Service;
 import org.skep.protocol.Volume;
 import org.skep.protocol.extension.PluginResource;
 import org.skep.protocol.revision.Revision;
-import org.skep.store.Capacity;
-import org.skep.store.Position;
-import org.skep.store.Table;
-import org.skep.store.TaskTable;
-import org.skep.store.View;
 
 /** A view that returns the objects of another view. */
-interface ForwardingView extends View {
+public interface ForwardingView extends View {
 
     View delegate();
 

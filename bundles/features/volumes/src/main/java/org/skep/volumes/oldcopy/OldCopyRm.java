@@ -1,0 +1,68 @@
+package org.skep.volumes.oldcopy;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.SkepException;
+import org.skep.api.command.CommandName;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
+import org.skep.api.command.ShellCommand;
+import org.skep.command.support.Confirmation;
+import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code old-copy rm}. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName({"old-copy rm", "old-copy remove"})
+@Needs(Permission.MANAGE_VOLUMES)
+@Command(
+        name = "rm",
+        description = {"Delete one or more old copies", "Prompts for confirmation unless --force is given."})
+public final class OldCopyRm implements ShellCommand {
+    @Parameters(arity = "1..*", paramLabel = "ID", description = "IDs of old copies")
+    private List<String> ids;
+
+    @Option(
+            names = {"-f", "--force"},
+            description = "Do not prompt for confirmation")
+    private boolean force;
+
+    private final Control control;
+
+    @Activate
+    public OldCopyRm(@Reference Control control) {
+        this.control = control;
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        String listed = force
+                ? ""
+                : control.volumes().oldCopies().stream()
+                        .filter(copy -> ids.contains(copy.getId()))
+                        .map(copy -> "\n  %s on %s: %s, %s of service %s, %s"
+                                .formatted(
+                                        copy.getId(),
+                                        copy.getHostname(),
+                                        OldCopyLs.size(copy),
+                                        copy.getVolume().getTarget(),
+                                        copy.getVolume().getService(),
+                                        OldCopyLs.reason(copy)))
+                        .collect(Collectors.joining());
+        if (!force && !new Confirmation(session).confirm("This will delete the files of these old copies:" + listed)) {
+            throw SkepException.user("CANCELLED", "old-copy rm has been cancelled", "");
+        }
+        return Outcome.each(ids, id -> {
+            control.volumes().removeOldCopy(id);
+            return Outcome.text(id);
+        });
+    }
+}

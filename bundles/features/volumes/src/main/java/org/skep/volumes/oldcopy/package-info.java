@@ -1,0 +1,2 @@
+/** Lists, deletes and recovers the volumes that no task uses any more. */
+package org.skep.volumes.oldcopy;

@@ -1,0 +1,146 @@
+package org.skep.rules.placement;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.skep.api.SkepException;
+import org.skep.protocol.AnonymousVolume;
+import org.skep.protocol.HostPaths;
+import org.skep.protocol.Mount;
+import org.skep.protocol.Names;
+import org.skep.protocol.Service;
+import org.skep.protocol.Task;
+import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.value.ShellWords;
+import org.skep.protocol.volume.HostPathState;
+import org.skep.protocol.volume.VolumeLocation;
+import org.skep.rules.SpecsInUse;
+import org.skep.rules.volume.Sources;
+import org.skep.rules.volume.VolumeUse;
+import org.skep.store.View;
+
+/**
+ * A change that gives a mount a source which may not exist yet. The guarantee is that a mount with data does not switch
+ * to an empty source by accident.
+ *
+ * @param to a path or the name of a volume; empty for an anonymous volume
+ */
+public record SourceSwitch(String service, String target, Present from, String to) {
+    /**
+     * The source that the mount has had.
+     *
+     * @param name empty if the nodes cannot report on the source
+     */
+    public record Present(String description, String name, List<String> nodeIds) {
+        /** Without a report, the source counts as having data. */
+        boolean hasData(MountSearch search) {
+            return nodeIds.stream()
+                    .map(id -> search.state(name, id))
+                    .anyMatch(state -> state == HostPathState.PATH_PRESENT || state == HostPathState.PATH_UNKNOWN);
+        }
+    }
+
+    /**
+     * @param view has the state after the change
+     * @param createdVolumeIds the volumes that the change has created
+     */
+    public static Stream<SourceSwitch> find(View view, Service before, Service after, Set<String> createdVolumeIds) {
+        Task next = VolumeUse.sampleTask(after, 1);
+        VolumeUse use = new VolumeUse(view);
+        return next.getSpec().getContainer().getMountsList().stream()
+                .filter(mount -> (mount.getType() == Mount.Type.VOLUME || mount.getType() == Mount.Type.BIND)
+                        && VolumeUse.isStable(mount))
+                .flatMap(mount -> {
+                    Optional<Volume> source = use.record(next, mount);
+                    String name = source.map(Names::of)
+                            .or(() -> use.name(next, mount))
+                            .orElse("");
+                    boolean exists = source.filter(HostPaths::isVolume)
+                            .filter(volume -> !createdVolumeIds.contains(volume.getId()))
+                            .isPresent();
+                    String target = HostPaths.normalize(mount.getTarget());
+                    return exists
+                            ? Stream.empty()
+                            : present(view, before, target, name)
+                                    .map(from -> new SourceSwitch(Names.of(after), target, from, name));
+                });
+    }
+
+    /** Returns nothing if the service has the new source at the target already. */
+    private static Stream<Present> present(View view, Service service, String target, String newName) {
+        List<Task> tasks = SpecsInUse.required(service)
+                .map(spec -> VolumeUse.sampleTask(service, 1).toBuilder()
+                        .setSpec(spec.getTask())
+                        .build())
+                .toList();
+        Stream<Present> named = tasks.stream()
+                .flatMap(task -> new Sources(view).of(task).stream())
+                .filter(source ->
+                        HostPaths.normalize(source.mount().getTarget()).equals(target)
+                                && !source.mount().getReadonly()
+                                && !source.mayStartEmpty()
+                                && !source.name().equals(newName))
+                .map(source -> new Present(
+                        source.toString(),
+                        VolumeLocations.hasDriverData(source.volume()) ? "" : source.name(),
+                        VolumeLocations.inUse(source.volume()).stream()
+                                .map(VolumeLocation::getNodeId)
+                                .toList()));
+        List<Task> live = view.tasks().allOfService(service.getId()).stream()
+                .filter(VolumeUse::isLive)
+                .toList();
+        Stream<Present> anonymous = live.stream()
+                .flatMap(task -> anonymousVolumes(task, target)
+                        .filter(volume -> !volume.getUnused())
+                        .map(volume ->
+                                new Present("an anonymous volume", volume.getName(), List.of(task.getNodeId()))));
+        boolean returnsToAnonymous = newName.isEmpty()
+                && live.stream()
+                        .anyMatch(
+                                task -> anonymousVolumes(task, target).findAny().isPresent());
+        boolean isUnchanged = tasks.getLast().getSpec().getContainer().getMountsList().stream()
+                .filter(mount -> HostPaths.normalize(mount.getTarget()).equals(target))
+                .anyMatch(mount -> new VolumeUse(view)
+                        .record(tasks.getLast(), mount)
+                        .map(Names::of)
+                        .orElse(mount.getSource())
+                        .equals(newName));
+        return isUnchanged || returnsToAnonymous ? Stream.empty() : Stream.concat(named, anonymous);
+    }
+
+    private static Stream<AnonymousVolume> anonymousVolumes(Task task, String target) {
+        return task.getStatus().getAnonymousVolumesList().stream()
+                .filter(volume -> volume.getTarget().equals(target) && !volume.getRenewed());
+    }
+
+    /** Returns the names that the search must include. */
+    public Stream<String> names() {
+        return Stream.of(from.name(), to).filter(name -> !name.isEmpty());
+    }
+
+    /** Returns whether the present source has data, and no node has the new source. */
+    public boolean abandonsData(MountSearch search, View view) {
+        return from.hasData(search)
+                && view.nodes().all().stream()
+                        .map(node -> search.state(to, node.getId()))
+                        .noneMatch(state -> state == HostPathState.PATH_PRESENT || state == HostPathState.PATH_EMPTY);
+    }
+
+    public SkepException error() {
+        boolean isPath = to.startsWith("/");
+        String source = to.isEmpty()
+                ? "a new anonymous volume"
+                : (isPath ? "the path " : "volume ") + to + ", which does not exist yet";
+        String create = isPath
+                ? "create the path on the node first"
+                : "run \"volume create " + ShellWords.quote(to) + "\" first";
+        return SkepException.state(
+                "EMPTY_SOURCE",
+                "service " + service + " would start without its data: " + target + " switches from "
+                        + from.description() + " to " + source,
+                "keep the source; to start empty, " + (to.isEmpty() ? "remove the mount first" : create)
+                        + ", or deploy with --start-empty");
+    }
+}

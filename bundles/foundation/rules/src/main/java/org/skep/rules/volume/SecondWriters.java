@@ -1,0 +1,153 @@
+package org.skep.rules.volume;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.skep.api.SkepException;
+import org.skep.protocol.ContainerSpec;
+import org.skep.protocol.HostPaths;
+import org.skep.protocol.ImageName;
+import org.skep.protocol.Mount;
+import org.skep.protocol.Names;
+import org.skep.protocol.Service;
+import org.skep.protocol.Task;
+import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.value.ShellWords;
+import org.skep.rules.SpecsInUse;
+import org.skep.store.Transaction;
+
+/**
+ * The guarantee that a program does not run twice on one source by accident. Two services are copies of one program if
+ * they write to one source, with the same image name and at the same path.
+ *
+ * @param tx has the state after the change
+ * @param before finds a service by its name, as it was before the change
+ * @param declaredTogether whether one Compose file declares both services
+ */
+public record SecondWriters(
+        Transaction tx, Function<String, Optional<Service>> before, BiPredicate<Service, Service> declaredTogether) {
+
+    /** Two services that must not run together. */
+    public record Conflict(String service, String other, Volume source, String target) {
+        /** @param isOtherVisible whether the user may see the other service */
+        public SkepException error(boolean isOtherVisible) {
+            String name = isOtherVisible ? "service " + other : "a service of another stack";
+            return SkepException.state(
+                    "SECOND_WRITER",
+                    "service " + service + " would run a second copy of the program of " + name + ", which writes to "
+                            + VolumeLocations.describe(source) + " at " + target,
+                    "use another source, or remove the other service, as \"stack deploy --prune\" does in a rename; if"
+                            + " the program permits several writers, run \"volume update "
+                            + ShellWords.quote(Names.of(source)) + " --shared-writers\"");
+        }
+    }
+
+    private record Writing(String image, String sourceId, String subpath, String target) {}
+
+    private record Use(Writing writing, Task task, Mount mount, Volume source) {}
+
+    /** Returns a conflict of a service that the change has written. Records the conflicts that a later start would cause. */
+    public Optional<Conflict> check(Service service) {
+        for (Use use : uses(service).toList()) {
+            for (Service other : new VolumeUse(tx).candidates(use.source())) {
+                if (other.getId().equals(service.getId())) {
+                    continue;
+                }
+                if (use.source().getSharedWriters() || declaredTogether.test(service, other)) {
+                    setExcluded(service, other, false);
+                    setExcluded(other, service, false);
+                } else if (shares(use, other) && !ranTogether(service, other, use.writing())) {
+                    if (hasTasks(service) && hasTasks(other)) {
+                        return Optional.of(new Conflict(
+                                Names.of(service),
+                                Names.of(other),
+                                use.source(),
+                                use.writing().target()));
+                    }
+                    setExcluded(service, other, true);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Docker's client sends no file, and creates the services of a stack one at a time. An application and its worker
+     * differ in their command or their environment, and a renamed service does not.
+     */
+    public static boolean haveDifferentRoles(Service one, Service other) {
+        Optional<String> stack = Names.stackOf(one.getSpec().getAnnotations());
+        return stack.isPresent()
+                && stack.equals(Names.stackOf(other.getSpec().getAnnotations()))
+                && !role(one).equals(role(other));
+    }
+
+    private static List<Object> role(Service service) {
+        ContainerSpec container = service.getSpec().getTask().getContainer();
+        return List.of(container.getCommandList(), container.getArgsList(), Set.copyOf(container.getEnvList()));
+    }
+
+    /** The members of a database cluster have constraints that give each member its own node, and its own data. */
+    private boolean shares(Use use, Service other) {
+        return uses(other)
+                .filter(second -> second.writing().equals(use.writing()))
+                .anyMatch(second -> new Sources(tx).classify(use.task(), use.mount()) == MountKind.SHARED
+                        || !new SourceGroup(tx).selectDifferentNodes(List.of(use.task(), second.task())));
+    }
+
+    private boolean ranTogether(Service service, Service other, Writing writing) {
+        Optional<Service> first = before.apply(Names.of(service));
+        Optional<Service> second = before.apply(Names.of(other));
+        return first.isPresent()
+                && second.isPresent()
+                && !first.get().getExcludedWritersList().contains(Names.of(other))
+                && !second.get().getExcludedWritersList().contains(Names.of(service))
+                && uses(first.get()).anyMatch(use -> use.writing().equals(writing) && shares(use, second.get()));
+    }
+
+    private void setExcluded(Service holder, Service other, boolean excluded) {
+        Service stored = tx.services().get(holder.getId()).orElseThrow();
+        if (stored.getExcludedWritersList().contains(Names.of(other)) != excluded) {
+            Stream<String> kept = stored.getExcludedWritersList().stream()
+                    .filter(name -> !name.equals(Names.of(other))
+                            && tx.services().named(name).isPresent());
+            tx.update(stored.toBuilder()
+                    .clearExcludedWriters()
+                    .addAllExcludedWriters(
+                            Stream.concat(kept, Stream.of(Names.of(other)).filter(_ -> excluded))
+                                    .toList())
+                    .build());
+        }
+    }
+
+    /** Includes the specification to which an unfinished update can return. A one-off command is an explicit request. */
+    private Stream<Use> uses(Service service) {
+        return SpecsInUse.required(service)
+                .filter(spec -> !spec.getAnnotations().containsLabels(Names.ONE_OFF_LABEL))
+                .map(spec -> VolumeUse.sampleTask(service, 1).toBuilder()
+                        .setSpec(spec.getTask())
+                        .build())
+                .flatMap(task -> task.getSpec().getContainer().getMountsList().stream()
+                        .filter(mount -> new Sources(tx).writesData(task, mount))
+                        .flatMap(mount -> new VolumeUse(tx)
+                                .record(task, mount).stream()
+                                        .map(source -> new Use(writing(task, mount, source), task, mount, source))));
+    }
+
+    private static Writing writing(Task task, Mount mount, Volume source) {
+        return new Writing(
+                ImageName.repository(task.getSpec().getContainer().getImage()),
+                source.getId(),
+                HostPaths.normalize(mount.getVolumeOptions().getSubpath()),
+                HostPaths.normalize(mount.getTarget()));
+    }
+
+    private static boolean hasTasks(Service service) {
+        return SpecsInUse.required(service)
+                .anyMatch(spec -> !spec.hasReplicated() || spec.getReplicated().getReplicas() > 0);
+    }
+}
