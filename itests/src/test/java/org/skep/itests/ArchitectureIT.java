@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
+import java.lang.classfile.constantpool.MemberRefEntry;
 import java.lang.classfile.constantpool.MethodRefEntry;
+import java.lang.classfile.constantpool.PoolEntry;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -18,6 +20,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -341,6 +345,42 @@ class ArchitectureIT {
                         jar -> BundleManifests.header(jar, "Provide-Capability").contains(".ControlMethods"))
                 .isNotEmpty()
                 .allSatisfy(jar -> assertThat(jar.getParent()).isLessThan(node.getParent()));
+    }
+
+    /** The agent's class decides, the runtime's class sends the requests, and the local driver passes the call on. */
+    @Test
+    void onlyOneClassRemovesVolumes() throws IOException {
+        Set<String> removals = Set.of(
+                "RuntimeVolumes.remove",
+                "VolumeDriver.remove",
+                "DockerClient.removeVolumeCmd",
+                "RemoveContainerCmd.withRemoveVolumes");
+        Set<String> calls = new TreeSet<>();
+        for (Path jar : skepBundles().toList()) {
+            try (JarFile classes = new JarFile(jar.toFile())) {
+                for (JarEntry entry : classes.stream()
+                        .filter(each -> each.getName().matches("org/skep/.*\\.class"))
+                        .toList()) {
+                    ClassModel type =
+                            ClassFile.of().parse(classes.getInputStream(entry).readAllBytes());
+                    for (PoolEntry constant : type.constantPool()) {
+                        if (constant instanceof MemberRefEntry member
+                                && removals.contains(member.owner().asSymbol().displayName() + "."
+                                        + member.name().stringValue())) {
+                            calls.add(type.thisClass().asSymbol().displayName() + " "
+                                    + member.name().stringValue());
+                        }
+                    }
+                }
+            }
+        }
+
+        assertThat(calls)
+                .containsExactly(
+                        "EngineVolumes removeVolumeCmd",
+                        "EngineVolumes withRemoveVolumes",
+                        "LocalVolumeDriver remove",
+                        "NodeVolumes remove");
     }
 
     /** Reads the sources, because the generated classes follow the imports of the {@code .proto} files. */

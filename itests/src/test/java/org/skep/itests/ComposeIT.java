@@ -222,7 +222,7 @@ class ComposeIT {
         compose("up", "-d", "-V").expectSuccess();
         assertThat(marks("1")).isEmpty();
         mark("1", "c");
-        compose("down").expectSuccess();
+        compose("down", "-v").expectSuccess();
         awaitDeleted(volumes);
         compose("up", "-d").expectSuccess();
         assertThat(marks("1")).isEmpty();
@@ -277,6 +277,10 @@ class ComposeIT {
         node.skep("stack", "rm", "skeptest").expectSuccess();
         assertThat(compose("down", "-v").expect(1).err()).contains("volume rm skeptest_cache");
         node.skep("volume", "rm", "-f", "skeptest_cache").expectSuccess();
+        node.skep("old-copy", "ls", "-q")
+                .expectSuccess()
+                .lines()
+                .forEach(id -> node.skep("old-copy", "rm", "-f", id).expectSuccess());
         awaitDeleted(volumes);
     }
 

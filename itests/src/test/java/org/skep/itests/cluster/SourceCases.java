@@ -7,72 +7,22 @@ import static org.skep.api.testing.Requirement.RSYNC;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.skep.api.testing.Requires;
-import org.skep.itests.Distribution;
-import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.DatabaseService;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
-/** The rules for sources on real engines, with PostgreSQL. Each host mounts its own disk at one path. */
+/** The rules for sources on real engines, with PostgreSQL. */
 @Requires({POSTGRESQL, RSYNC, RESTIC})
-abstract class SourceCases extends SharedSwarmCases {
-    private static final String DATABASE = """
-            image: 'postgres:17', secrets: [password],
-                environment: {POSTGRES_USER: test, POSTGRES_PASSWORD_FILE: /run/secrets/password}\
-            """;
-    private static final Pattern SERVICE_NAME = Pattern.compile("(?m)^ *(\\w+): \\{image");
-    private static final String IDLE = "image: busybox, command: sleep 9999, stop_grace_period: 0s";
-    private static final String ON_WORKER = "placement: {constraints: [node.role==worker]}";
-
-    private static final String ADD_FILE_TO_VOLUME = """
-            root=$(mktemp -d); container=$(docker create postgres:17)
-            docker export $container | tar -C $root -x; docker rm -v $container
-            mkdir -p $root/var/lib/postgresql/data; touch $root/var/lib/postgresql/data/README; chmod 755 $root
-            tar -C $root -c . | docker import -c "ENV $(docker inspect -f '{{join .Config.Env " "}}' postgres:17)" \\
-                -c 'VOLUME /var/lib/postgresql/data' -c 'STOPSIGNAL SIGINT' -c 'CMD ["start-postgres"]' - postgres:filled
-            rm -r $root
-            """;
-
-    private final VirtualHost manager = hosts.get(1);
-
+abstract class SourceCases extends PostgresCases {
     SourceCases(VirtualHosts hosts, SwarmFixture swarm) {
         super(hosts, swarm);
-    }
-
-    @BeforeAll
-    void createImages() {
-        String script = Distribution.sources()
-                .resolve("itests/src/test/resources/org/skep/itests/cluster/shop-images")
-                .toString();
-        for (VirtualHost host : hosts.all()) {
-            host.run("sh", script, "postgres", "17").expectSuccess();
-            mountDisk(host);
-        }
-
-        for (VirtualHost host : swarm.workers()) {
-            host.run("sh", "-c", ADD_FILE_TO_VOLUME).expectSuccess();
-        }
-    }
-
-    @AfterEach
-    void removeServices() {
-        hosts.restoreAll();
-        hosts.all().forEach(this::mountDisk);
-        swarm.awaitHealthy();
-        hosts.all().forEach(host -> swarm.skep("node update --availability active " + host.name()));
-        swarm.removeAllServices();
     }
 
     @Test
@@ -245,74 +195,5 @@ abstract class SourceCases extends SharedSwarmCases {
         swarm.skep("service update -q --force order_app");
 
         assertThat(nodesOf("order_app")).isEqualTo(before);
-    }
-
-    private String disk() {
-        return hosts.get(1).home().resolve("mount-point").toString();
-    }
-
-    private void mountDisk(VirtualHost host) {
-        host.run(
-                        "sh",
-                        "-c",
-                        "mkdir -p $0 $1 && { mountpoint -q $1 || mount --bind $0 $1; }",
-                        host.home().resolve("own-disk").toString(),
-                        disk())
-                .expectSuccess();
-    }
-
-    /** Returns the standard error of the deploy. */
-    private String deploy(String stack, String services) throws IOException {
-        Path monitoring = manager.home().resolve("monitoring.yaml");
-        Files.writeString(
-                monitoring,
-                SERVICE_NAME
-                        .matcher(services)
-                        .results()
-                        .map(name -> name.group(1) + ": {deploy: {update_config: {monitor: 100ms}}}")
-                        .collect(Collectors.joining(", ", "services: {", "}")));
-        Result result = manager.skepd()
-                .shell()
-                .run(
-                        "stack deploy --resolve-image never -c - -c " + monitoring + " " + stack,
-                        "services:\n  " + services + "\nvolumes: {data: {}}\nsecrets: {password: {external: true}}\n",
-                        SwarmFixture.TIMEOUT);
-        result.expectSuccess();
-        return result.err();
-    }
-
-    private Result sql(String service, String statement) {
-        return manager.skep(
-                "task exec " + service + ".1 env PGPASSWORD=hunter2 psql -XAt -h /tmp -U test -c '" + statement + "'");
-    }
-
-    private void insertRow(String service) {
-        eventually(
-                "the database accepts a row",
-                () -> sql(service, "create table rows as select 42 as id").status() == 0);
-    }
-
-    private void awaitRow(String service) {
-        eventually(
-                "the database has its row",
-                () -> sql(service, "select id from rows").out().strip().equals("42"));
-    }
-
-    private List<String> nodesOf(String service) {
-        return swarm.skep("service ps -f desired-state=running --format {{.Node}} " + service)
-                .lines()
-                .toList();
-    }
-
-    private VirtualHost hostOf(String service) {
-        return swarm.host(nodesOf(service).get(0));
-    }
-
-    private VirtualHost otherWorker(VirtualHost host) {
-        return hosts.get(host.number() == 2 ? 3 : 2);
-    }
-
-    private void awaitOutput(String command, String expected) {
-        eventually(command + " prints " + expected, () -> swarm.skep(command).contains(expected));
     }
 }

@@ -44,6 +44,14 @@ class VolumesIT {
 
     @Nested
     @Order(3)
+    class Guarantees extends DataGuaranteeCases {
+        Guarantees() {
+            super(VolumesIT.hosts, VolumesIT.swarm);
+        }
+    }
+
+    @Nested
+    @Order(4)
     class ConsistentBackups extends ConsistentBackupCases {
         ConsistentBackups() {
             super(VolumesIT.hosts, VolumesIT.swarm);
@@ -51,7 +59,7 @@ class VolumesIT {
     }
 
     @Nested
-    @Order(4)
+    @Order(5)
     class Backups extends VolumeBackupCases {
         Backups() {
             super(VolumesIT.hosts, VolumesIT.swarm);
@@ -60,7 +68,7 @@ class VolumesIT {
 
     /** Runs last, because a reboot of the manager ends the engine's plug-in. */
     @Nested
-    @Order(5)
+    @Order(6)
     class FailedMoves extends FailedMoveCases {
         FailedMoves() {
             super(VolumesIT.hosts, VolumesIT.swarm);

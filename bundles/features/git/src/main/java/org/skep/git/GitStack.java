@@ -63,6 +63,11 @@ record GitStack(String name, Source source, SwarmView view) {
         return view.services(name);
     }
 
+    /** A deploy would start a stopped service. */
+    boolean isStopped() {
+        return services().stream().anyMatch(service -> service.definition().stopped());
+    }
+
     Map<String, Long> serviceRevisions() {
         return services().stream().collect(Collectors.toMap(ServiceInfo::name, ServiceInfo::revision));
     }
@@ -123,6 +128,9 @@ record GitStack(String name, Source source, SwarmView view) {
     String status() {
         if (has(SyncState.SUSPENSION)) {
             return "suspended";
+        }
+        if (isStopped()) {
+            return "stopped";
         }
         if (!checkError().isEmpty()) {
             return "check failed";

@@ -28,9 +28,11 @@ record StartedSync(
                 stack.get(SyncState.DEPLOY_REQUEST));
     }
 
-    /** Whether the stack has the same source, and has not been suspended since the start. */
+    /** Whether the stack has the same source, and has not been suspended or stopped since the start. */
     boolean isWantedBy(GitStack stack) {
-        return source.equals(stack.source()) && isAbsentOrSame(stack.get(SyncState.SUSPENSION), suspension);
+        return source.equals(stack.source())
+                && isAbsentOrSame(stack.get(SyncState.SUSPENSION), suspension)
+                && (!stack.isStopped() || deployRequest.isPresent());
     }
 
     /** Whether the stack has received no request since the start. */

@@ -95,7 +95,8 @@ public final class SyncController implements Controller {
             supervise(swarm, stack);
             return Optional.of(LOG_INTERVAL);
         }
-        if (swarm.localView().restoreMode() != RestoreMode.NONE) {
+        if (swarm.localView().restoreMode() != RestoreMode.NONE
+                || stack.isStopped() && !stack.has(SyncState.DEPLOY_REQUEST)) {
             return Optional.empty();
         }
         releases.recordDrift(swarm, stack);

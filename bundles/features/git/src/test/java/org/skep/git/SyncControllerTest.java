@@ -176,6 +176,19 @@ class SyncControllerTest {
     }
 
     @Test
+    void stoppedServicePausesTheDeploys() {
+        swarm.setStopped(GitFixture.SERVICE, true);
+        git.pushAndPoll("c2", "v2");
+        pollOften();
+        assertThat(git.state()).isEqualTo("stopped c1 c1");
+        assertThat(git.conditions()).isEmpty();
+
+        swarm.setStopped(GitFixture.SERVICE, false);
+        pollOften();
+        assertThat(git.deploys).containsExactly("c1", "c2");
+    }
+
+    @Test
     void aCommitThatCannotBeArchivedFailsOnce() {
         git.pushAndPoll("c2", "submodule");
         pollOften();

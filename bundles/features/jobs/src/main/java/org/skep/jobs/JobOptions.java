@@ -51,7 +51,7 @@ record JobOptions(ServiceDefinition service) {
     }
 
     boolean suspended() {
-        return service.option(SUSPEND).orElse("").equals("true");
+        return service.option(SUSPEND).orElse("").equals("true") || service.stopped();
     }
 
     /** Returns the overlap policy. An invalid value counts as the default. */

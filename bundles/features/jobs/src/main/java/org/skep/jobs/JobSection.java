@@ -72,7 +72,10 @@ public final class JobSection implements DashboardSection {
             boolean suspended = job.options().suspended();
             String flag = JobOptions.SUSPEND.flag() + (suspended ? "=false" : "");
             List<String> command = List.of("service", "update", "--detach", flag, job.name());
-            actions.add(new Action(suspended ? "Resume" : "Suspend", command));
+            actions.add(
+                    job.service().definition().stopped()
+                            ? new Action("Start", List.of("service", "start", "--detach", job.name()))
+                            : new Action(suspended ? "Resume" : "Suspend", command));
         }
         return actions;
     }

@@ -61,4 +61,10 @@ public final class ServiceDefaults {
         return config.getOrder() == UpdateConfig.UpdateOrder.START_FIRST
                 && spec.getTask().getNetworksList().stream().allMatch(network -> network.getAddressesCount() == 0);
     }
+
+    /** Returns whether a command has stopped the service, which keeps its containers and its number of replicas. */
+    public static boolean isStopped(ServiceSpec spec) {
+        return spec.getStopped()
+                || spec.getReplicated().getResting() && spec.getReplicated().getReplicas() == 0;
+    }
 }

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
 import org.skep.protocol.Service;
+import org.skep.rules.warning.ServiceWarnings;
 import org.skep.store.testing.TestStore;
 
 class ServiceWarningsTest {

@@ -400,7 +400,7 @@ class VolumeSchedulingTest extends SchedulerFixture {
     }
 
     @Test
-    void drainAvoidsNodeWithKeptExternalVolume() {
+    void oldCopyDoesNotBlockADrain() {
         runOnA(RelocatePolicy.COPY, 1);
         changeVolume(
                 "data",
@@ -411,7 +411,7 @@ class VolumeSchedulingTest extends SchedulerFixture {
 
         availability("a", NodeSpec.Availability.DRAIN);
 
-        assertThat(volume("data").getMove().getError()).contains("no other node");
+        assertThat(volume("data").getMove().getToNodeId()).isEqualTo("b");
     }
 
     @Test

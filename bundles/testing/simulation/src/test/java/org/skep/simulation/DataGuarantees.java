@@ -34,8 +34,13 @@ final class DataGuarantees {
                 .flatMap(host -> host.volumes.all().stream())
                 .anyMatch(other -> other.origin() == data.origin()
                         && other.writes().size() >= data.writes().size());
+        boolean isMounted = world.hosts.stream()
+                .flatMap(host -> host.working().stream())
+                .flatMap(container -> container.mounts().stream())
+                .anyMatch(mount -> mount.target().equals(Container.IMAGE_VOLUME)
+                        && Container.source(mount).equals(volume));
         require(
-                data.writes().isEmpty() || isCopy || deletionIsNamed,
+                data.writes().isEmpty() || isCopy || deletionIsNamed && !isMounted,
                 "only a command that names data deletes it",
                 volume);
     }

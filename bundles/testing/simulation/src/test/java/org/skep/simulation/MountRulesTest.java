@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.skep.control.server.volume.UnusedDataCheck;
 import org.skep.protocol.VolumeLocations;
 import org.skep.rules.ConstraintRejection;
 import org.skep.simulation.manager.Clients;
+import org.skep.volumes.oldcopy.UnusedDataCheck;
 
 /** Fixed examples of the rules that {@link MountRun} checks, with their messages. The stack starts on host1. */
 @Tag("slow")
@@ -407,16 +407,6 @@ class MountRulesTest extends StackFixture {
         Clients.Result result = world.run(Clients.ADMIN, DEPLOY.replace(" -d", ""), file(db("postgres", VOLUME)));
 
         assertThat(result.succeeded()).as(result.output()).isTrue();
-    }
-
-    @Test
-    void renameWithoutPruneWarnsAboutSecondWriter() {
-        String files = "volumes: ['data:/files']";
-        start(db("db", files));
-
-        assertThat(world.run(Clients.ADMIN, DEPLOY.replace(" --prune", ""), file(db("postgres", files)))
-                        .output())
-                .contains("WARNING! service app_db is not in the files", "app_data", "app_postgres", "--prune");
     }
 
     @ParameterizedTest

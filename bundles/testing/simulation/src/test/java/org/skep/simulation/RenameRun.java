@@ -61,7 +61,7 @@ final class RenameRun {
     private void step(long stepSeed) {
         Dice dice = new Dice(seed, stepSeed);
         Host host = dice.pick(world.hosts);
-        switch (dice.between(0, 9)) {
+        switch (dice.between(0, 10)) {
             case 0 -> renameService(dice.oneOf("", "--prune "));
             case 1 -> renameVolume(dice);
             case 2 -> renameStack(dice);
@@ -77,6 +77,11 @@ final class RenameRun {
                         "rollback",
                         dice.oneOf("stack rollback -d " + project.stack(), "service rollback -d " + database()));
             case 8 -> addCopy(dice);
+            case 9 -> {
+                world.guarantees.deletionIsNamed = true;
+                world.clients.oldCopies("ID").forEach(id -> command("old-copy rm", "old-copy rm -f " + id));
+                world.guarantees.deletionIsNamed = false;
+            }
             default -> {
                 new Faults(world).strike(dice);
                 world.time.advance(80);
@@ -150,9 +155,10 @@ final class RenameRun {
     private void scaleToZeroAndBack(Dice dice) {
         String service = project.stack() + "_sessions";
         Optional<Data> before = anonymousData(service);
-        command("scale", "service scale -d " + service + "=0");
+        boolean stops = dice.random().nextBoolean();
+        command("stop", stops ? "stack stop -d " + project.stack() : "service scale -d " + service + "=0");
         world.time.advance(dice.pick(List.of(0, 1, 30)));
-        command("scale", "service scale -d " + service + "=1");
+        command("start", stops ? "stack start -d " + project.stack() : "service scale -d " + service + "=1");
         world.time.advance(20);
         before.ifPresent(data -> world.require(
                 anonymousData(service)

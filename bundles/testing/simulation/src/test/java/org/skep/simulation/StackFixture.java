@@ -15,7 +15,8 @@ import org.skep.simulation.manager.Clients;
 
 /** Deploys the stack {@code app} on simulated hosts, for fixed examples of the rules for data. */
 abstract class StackFixture {
-    static final String DEPLOY = "stack deploy -d --prune --resolve-image never -c - app";
+    /** The examples change the sources of mounts on purpose. */
+    static final String DEPLOY = "stack deploy -d --prune --start-empty --resolve-image never -c - app";
 
     final World world;
     final Host first;

@@ -35,6 +35,18 @@ record TestDeployer(TestStore store, InstantSource clock, TestManager manager) {
         return stored.getId();
     }
 
+    void setStopped(String name, boolean stopped) {
+        Service service = manager.services().get(name);
+        ServiceSpec.Builder spec = service.getSpec().toBuilder();
+        if (spec.hasReplicated()) {
+            spec.getReplicatedBuilder().setResting(stopped).setReplicas(stopped ? 0 : service.getReplicasBeforeStop());
+        } else {
+            spec.setStopped(stopped);
+        }
+        manager.services()
+                .update(service.getId(), service.getMeta().getVersion().getIndex(), spec.build(), USER);
+    }
+
     void rollBack(String name) {
         Service service = manager.services().get(name);
         manager.services()

@@ -262,6 +262,24 @@ public final class TestSwarm implements AutoCloseable {
         settle();
     }
 
+    /** Stops a running service or starts a stopped service, as {@code service stop} and {@code service start} do. */
+    public void setStopped(String name, boolean stopped) {
+        deployer.setStopped(name, stopped);
+        settle();
+    }
+
+    /** Lets a node report the anonymous volume of a removed service. */
+    public void addOldCopy(String nodeId, String service) {
+        nodes.change(
+                nodeId,
+                node -> node.getDescriptionBuilder()
+                        .addKeptVolumesBuilder()
+                        .setName(service)
+                        .setService(service)
+                        .setServiceId(service));
+        settle();
+    }
+
     /** Creates a secret, or adds a version to the secret that has the name. */
     public void setSecret(String name, String text) {
         deployer.setSecret(name, text);

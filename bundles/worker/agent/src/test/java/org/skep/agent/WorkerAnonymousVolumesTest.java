@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.SkepException;
@@ -70,7 +71,10 @@ class WorkerAnonymousVolumesTest extends WorkerTestBase {
     void theVolumeOutlivesItsTasksUntilTheLastIsRemoved() throws Exception {
         String volume = run(replica("t1", ""));
         assertThat(manager.status("t1").orElseThrow().getAnonymousVolumesList())
-                .containsExactly(AnonymousVolume.newBuilder().setTarget("/data").build());
+                .containsExactly(AnonymousVolume.newBuilder()
+                        .setTarget("/data")
+                        .setName(volume)
+                        .build());
         stop(replica("t1", ""));
         assertThat(run(replica("t2", "t1"))).isEqualTo(volume);
 
@@ -113,11 +117,16 @@ class WorkerAnonymousVolumesTest extends WorkerTestBase {
     }
 
     @Test
-    void aReplicaThatReturnsFromAnotherNodeDoesNotGetItsOutdatedData() {
+    void aVolumeWithFilesStaysForTheReplicaThatReturns(@TempDir Path volumes) throws Exception {
+        nfs.root = volumes;
         String volume = run(replica("t1", ""));
-        stop(replica("t1", ""));
+        Files.createDirectories(volumes.resolve(volume).resolve("table"));
+        remove("t1");
+        restart();
 
-        assertThat(run(replica("t3", "elsewhere"))).isNotEqualTo(volume);
+        assertThat(nfs.removed).isEmpty();
+        assertThat(run(replica("t2", "").setSlot(7))).isNotEqualTo(volume);
+        assertThat(run(replica("t3", "elsewhere"))).isEqualTo(volume);
     }
 
     @Test

@@ -41,7 +41,7 @@ public final class RouteMaintenance implements ShellCommand, Validatable {
     private String argument;
 
     @Option(names = "--message", paramLabel = "TEXT", description = "Text of the page")
-    private String message = "Please try again later.";
+    private String message = Maintenance.DEFAULT_MESSAGE;
 
     @Option(names = "--off", description = "Use the tasks again")
     private boolean off;

@@ -55,11 +55,13 @@ final class OptionMaps {
         Map<String, String> clients = new HashMap<>();
         boolean isProtected = false;
         List<Route> routes = Site.routes(List.of(site)).toList();
-        for (Route route : routes) {
+        for (Site.Binding binding : site.bindings()) {
+            Route route = binding.route();
             Optional<String> message = Maintenance.targetsOf(route).stream()
                     .filter(messages::containsKey)
                     .findFirst()
-                    .map(messages::get);
+                    .map(messages::get)
+                    .or(() -> Optional.of(Maintenance.DEFAULT_MESSAGE).filter(_ -> binding.stopped()));
             if (message.isPresent() || !route.options().equals(RouteOptions.NONE)) {
                 options.put(route.address(), optionsValue(route.options(), message));
             }

@@ -18,6 +18,8 @@ public record Maintenance(String target, String message) {
     public static final ResourceType<Maintenance> TYPE =
             ResourceType.of("maintenance", Maintenance.class).deliveredToNodes();
 
+    public static final String DEFAULT_MESSAGE = "Please try again later.";
+
     public static List<Maintenance> all(SwarmView view) {
         return view.resources(TYPE).stream().map(Resource::value).toList();
     }

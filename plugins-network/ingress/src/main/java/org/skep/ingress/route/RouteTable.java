@@ -92,7 +92,12 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
             int ignoredBefore = ignored.size();
             ServingRoutes routes = servingRoutes(service, view, ignored);
             BiConsumer<Route, Boolean> add = (route, secondary) -> {
-                Site.Binding binding = new Site.Binding(service.id(), service.name(), route);
+                Site.Binding binding = new Site.Binding(
+                        service.id(),
+                        service.name(),
+                        route,
+                        List.of(),
+                        service.definition().stopped());
                 Optional<Site.Binding> previous = Optional.ofNullable(served.get(key(binding)));
                 candidates.add(new Candidate(
                         binding.withOtherForms(routes.otherForm(route), previous),

@@ -40,17 +40,19 @@ public record Site(String host, Tls tls, List<Binding> bindings, List<String> tl
      *
      * @param earlierRoutes the route's earlier forms with other ports, newest first, for the tasks that an update has
      *     not replaced yet
+     * @param stopped whether the service is stopped, so that the route shows the maintenance page
      */
-    public record Binding(String serviceId, String serviceName, Route route, List<Route> earlierRoutes) {
+    public record Binding(
+            String serviceId, String serviceName, Route route, List<Route> earlierRoutes, boolean stopped) {
 
         private static final int MAX_EARLIER_ROUTES = 3;
 
         public Binding(String serviceId, String serviceName, Route route) {
-            this(serviceId, serviceName, route, List.of());
+            this(serviceId, serviceName, route, List.of(), false);
         }
 
         Binding withRoute(Route other) {
-            return new Binding(serviceId, serviceName, other, earlierRoutes);
+            return new Binding(serviceId, serviceName, other, earlierRoutes, stopped);
         }
 
         /** Returns this binding with its form in the other serving revision, and the forms of the replaced binding. */
@@ -62,7 +64,7 @@ public record Site(String host, Tls tls, List<Binding> bindings, List<String> tl
                     .filter(other -> other.port() != 0 && other.port() != route.port())
                     .limit(MAX_EARLIER_ROUTES)
                     .toList();
-            return new Binding(serviceId, serviceName, route, earlier);
+            return new Binding(serviceId, serviceName, route, earlier, stopped);
         }
 
         /** Returns the form of the route that applies to a task with these ports. */

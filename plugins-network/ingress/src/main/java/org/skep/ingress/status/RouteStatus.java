@@ -45,7 +45,8 @@ public record RouteStatus(String address, String service, String target, String 
                 String status = passwordProblem(binding.route(), view)
                         .or(() -> certificateProblem)
                         .orElse(READY);
-                if (Maintenance.targetsOf(binding.route()).stream().anyMatch(inMaintenance::contains)) {
+                if (binding.stopped()
+                        || Maintenance.targetsOf(binding.route()).stream().anyMatch(inMaintenance::contains)) {
                     status = MAINTENANCE;
                 } else if (isMissingTasks(binding, view)) {
                     status = "No running task";

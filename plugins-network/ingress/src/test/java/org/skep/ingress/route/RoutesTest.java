@@ -439,6 +439,21 @@ class RoutesTest {
     }
 
     @Test
+    void onlyTheRoutesOfAStoppedServiceAreInMaintenance() {
+        swarm.deploy(routed("web", "a.test:80,tls=off"));
+        swarm.deploy(routed("api", "a.test/api:80"));
+
+        swarm.setStopped("web", true);
+        assertThat(Site.stored(swarm.view()).getFirst().bindings())
+                .extracting(Site.Binding::stopped)
+                .containsExactly(true, false);
+        assertThat(RouteStatus.all(swarm.view(), probe).getFirst().status()).isEqualTo("Maintenance");
+
+        swarm.setStopped("web", false);
+        assertThat(Site.stored(swarm.view()).getFirst().bindings()).noneMatch(Site.Binding::stopped);
+    }
+
+    @Test
     void maintenancePageCanBeSetBeforeTheRouteIsPublished() throws InterruptedException {
         try (TestSwarm delayed = new TestSwarm()) {
             delayed.deploy(routed("web", "a.test:80"));

@@ -1,6 +1,7 @@
 package org.skep.shell.commands.service;
 
 import java.util.List;
+import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -16,6 +17,7 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Names;
 import org.skep.protocol.Service;
+import org.skep.rules.volume.OldCopies;
 import org.skep.shell.commands.ObjectLookup;
 import org.skep.shell.commands.completion.ServiceNames;
 import picocli.CommandLine.Command;
@@ -51,7 +53,11 @@ public final class ServiceRm implements ShellCommand {
     public Outcome run(Session session) {
         ObjectLookup<Service> lookup = new ObjectLookup<>(control.services()::get, Names::of);
         return Outcome.each(ifExists.select(services, reference -> lookup.exists(reference, session)), service -> {
-            control.services().remove(service);
+            Service removed = control.services().get(service);
+            Optional<String> warning = OldCopies.describeRemoval(
+                    Names.of(removed), control.tasks().allOfService(removed.getId()).stream());
+            control.services().remove(removed.getId());
+            warning.ifPresent(text -> session.err().println("warning: " + text));
             return Outcome.text(service);
         });
     }

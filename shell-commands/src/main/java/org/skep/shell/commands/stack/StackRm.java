@@ -87,6 +87,7 @@ public final class StackRm implements ShellCommand {
                 session.err().println("Nothing found in stack: " + stack);
                 session.err().flush();
             }
+            StackChanges.printWarnings(changes, session);
             StackChanges.progressLines(changes).forEach(session.out()::println);
             session.out().flush();
             return Outcome.done();

@@ -25,6 +25,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.rules.volume.OldCopies;
 import org.skep.shell.commands.completion.ServiceNames;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -176,6 +177,9 @@ public final class VolumeUpdate implements ShellCommand, Validatable {
             request.setStartEmpty(true);
         }
         Volume updated = control.leader().call(leader -> leader.updateVolume(request.build()));
+        if (startEmpty || node != null) {
+            OldCopies.describeLeft(updated).ifPresent(session.err()::println);
+        }
         return Outcome.text(Names.of(updated));
     }
 

@@ -181,6 +181,18 @@ class SwarmConditionsTest {
 
         swarm.set(AlertSettings.DISK_PERCENT, "80");
         assertThat(names()).containsExactly("disk-nearly-full/worker1");
+
+        swarm.addOldCopy(worker, "shop_db");
+        assertThat(source.conditions().getFirst().summary()).contains("old copies of service shop_db", "old-copy rm");
+    }
+
+    @Test
+    void stoppedServiceRaisesNoAlert() {
+        swarm.deploy(TestService.replicated("web", 2));
+        swarm.setStopped("web", true);
+        swarm.advance(Duration.ofHours(1));
+
+        assertThat(names()).isEmpty();
     }
 
     @Test

@@ -13,6 +13,7 @@ import org.skep.api.command.Session;
 import org.skep.command.support.progress.DataNotice;
 import org.skep.command.support.progress.FailureReport;
 import org.skep.command.support.progress.StackConvergence;
+import org.skep.command.support.stack.ServiceStartStop;
 import org.skep.control.Control;
 import org.skep.control.status.DeploymentStatus;
 import org.skep.control.status.TaskStatuses;

@@ -8,6 +8,8 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.runtime.NodeContainers;
+import org.skep.command.support.stack.DependencyGraph;
+import org.skep.command.support.stack.ServiceStartStop;
 import org.skep.control.Control;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
@@ -90,7 +92,11 @@ public record ComposeProjects(
         // A dependency that is still stopped would not delay the tasks of its dependents.
         List<Service> ordered = new DependencyGraph(services).dependenciesFirst();
         startStop()
-                .awaitStarted(project, ordered.stream().map(startStop()::start).toList());
+                .awaitStarted(
+                        project,
+                        ordered.stream().map(startStop()::start).toList(),
+                        ProjectDeployer.UNTIL_RUNNING,
+                        /* quiet= */ false);
     }
 
     List<Service> stopAndWait(ProjectServices projectServices, List<Service> services, Optional<Duration> killAfter)

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -76,6 +77,9 @@ public record ProjectRemover(ComposeProjects projects, String project, Optional<
                                 StackChangeList::getChangesList)
                 : removeOnly(removed);
         Session session = projects.session();
+        if (!options.volumes()) {
+            StackChanges.printWarnings(changes, session);
+        }
         StackChanges.progressLines(changes).forEach(session.out()::println);
         session.out().flush();
         ProjectServices.warnAboutOrphans(options.orphans() ? List.of() : orphans, session);
@@ -92,9 +96,22 @@ public record ProjectRemover(ComposeProjects projects, String project, Optional<
         session.err().flush();
         new ServiceWaiter(control(), projects.clock(), Optional.empty()).awaitRemoved(changes, session);
         if (options.volumes()) {
+            removeAnonymousVolumes(removed, self);
             return Outcome.each(volumes.get(true), volume -> removeVolume(volume, removed, self));
         }
         return changes.isEmpty() ? Outcome.text("Nothing found in project " + project) : Outcome.done();
+    }
+
+    /** The node keeps the anonymous volumes of removed services as old copies. */
+    private void removeAnonymousVolumes(List<Service> removed, Node self) {
+        Set<String> ids = removed.stream().map(Service::getId).collect(Collectors.toSet());
+        if (self.getDescription().getKeptVolumesList().stream()
+                .anyMatch(volume -> ids.contains(volume.getServiceId()))) {
+            control().volumes().oldCopies().stream()
+                    .filter(copy -> ids.contains(copy.getVolume().getServiceId())
+                            && !copy.getVolume().getNamed())
+                    .forEach(copy -> control().volumes().removeOldCopy(copy.getId()));
+        }
     }
 
     private Control control() {

@@ -29,6 +29,7 @@ import org.skep.protocol.volume.Consistency;
 import org.skep.protocol.volume.Failover;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRun;
+import org.skep.rules.volume.OldCopies;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
 
@@ -105,7 +106,8 @@ public final class VolumeConditions implements ConditionSource {
         }
         String oldCopy =
                 ", and has the old copy. To return to that copy, scale the services to 0, and run \"volume update "
-                        + Names.of(volume) + " --use-node " + failover.getHostname() + "\"";
+                        + Names.of(volume) + " --use-node " + failover.getHostname() + "\". Otherwise, "
+                        + OldCopies.COMMANDS;
         return Optional.of(warning(
                 "volume-restored",
                 volume,

@@ -30,6 +30,7 @@ import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.protocol.volume.VolumeSnapshotRequest;
 import org.skep.rules.volume.DeletionRules;
+import org.skep.rules.volume.OldCopies;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -113,7 +114,12 @@ public final class VolumeRestore implements ShellCommand {
                         .setReference(volume.getId())
                         .setSelection(selection)
                         .build()));
-        return detach.isSet() ? Outcome.done() : new BackupRunWaiter(control, session, volume).await(run, timeout);
+        if (detach.isSet()) {
+            return Outcome.done();
+        }
+        Outcome outcome = new BackupRunWaiter(control, session, volume).await(run, timeout);
+        OldCopies.describeLeft(control.volumes().get(volume.getId())).ifPresent(session.err()::println);
+        return outcome;
     }
 
     /** Narrows the selection to the snapshot and the data that the prompt names. */

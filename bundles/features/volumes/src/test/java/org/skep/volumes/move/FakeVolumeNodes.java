@@ -30,6 +30,7 @@ final class FakeVolumeNodes implements NodeRequestBroker {
 
     final Map<String, String> staged = new HashMap<>();
     final Set<String> external = new HashSet<>();
+    final Set<String> setAside = new HashSet<>();
 
     /** Called with the node's ID before and after each request takes effect. An exception fails the request. */
     Consumer<String> onStep = node -> {};
@@ -89,6 +90,12 @@ final class FakeVolumeNodes implements NodeRequestBroker {
             return List.of(FromNode.newBuilder()
                     .setVolumeReport(VolumeReport.newBuilder()
                             .putVolumes(request.getVolumeQuery().getNames(0), data.build())));
+        }
+        if (request.hasOldCopy()) {
+            setAside.add(content.remove(node));
+            external.remove(node);
+            markers.remove(node);
+            return List.of(FromNode.newBuilder().setVolume(VolumeAnswer.getDefaultInstance()));
         }
         if (request.hasVolume()) {
             staged.remove(node);

@@ -24,7 +24,6 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.check.Finding;
 import org.skep.control.server.ManagerFixture;
-import org.skep.control.server.volume.UnusedDataCheck;
 import org.skep.control.server.volume.VolumeLockExpiry;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.control.server.volume.VolumeSearch;
@@ -46,6 +45,7 @@ import org.skep.protocol.control.VolumeRemoval;
 import org.skep.protocol.session.Inbox;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
+import org.skep.rules.volume.OldCopies;
 import org.skep.rules.volume.VolumeLease;
 import org.skep.rules.volume.VolumeSummary;
 import org.skep.store.Change;
@@ -54,6 +54,7 @@ import org.skep.store.Store;
 import org.skep.store.loop.StoreLoop;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
+import org.skep.volumes.oldcopy.UnusedDataCheck;
 
 /** Tests the leader's work on the data of a volume: the search, moves and locks. A task appends to the volume. */
 class VolumeDataTest {
@@ -365,8 +366,8 @@ class VolumeDataTest {
 
         swarm.runMove(() -> {});
 
-        assertThat(swarm.volume().getMove().getError()).contains("node host-a already has other data");
-        assertThat(swarm.nodes.content).isEqualTo(Map.of("a", kept, "b", swarm.acknowledged));
+        assertThat(swarm.nodes.setAside).containsExactly(kept);
+        assertThat(swarm.nodes.content).containsEntry("b", swarm.acknowledged);
     }
 
     @Test
@@ -489,8 +490,8 @@ class VolumeDataTest {
         swarm.moves.move("data", "host-a");
         swarm.runMove(() -> {});
 
-        assertThat(swarm.volume().getMove().getError()).contains("node host-a already has other data");
-        assertThat(swarm.nodes.content).containsEntry("a", "written by docker run");
+        assertThat(swarm.nodes.setAside).containsExactly("written by docker run");
+        assertThat(swarm.nodes.content).containsOnly(Map.entry("a", swarm.acknowledged));
     }
 
     @Test
@@ -562,8 +563,8 @@ class VolumeDataTest {
                 .containsExactly("a");
         assertThat(new UnusedDataCheck(swarm.manager.access).run())
                 .extracting(Finding::fix)
-                .containsExactly(
-                        "To use that data, run \"volume update data --use-node host-b\". Otherwise delete the data on that host.");
+                .containsExactly("To use that data, run \"volume update data --use-node host-b\". Otherwise, "
+                        + OldCopies.COMMANDS + ".");
     }
 
     @Test

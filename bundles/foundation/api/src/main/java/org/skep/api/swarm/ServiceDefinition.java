@@ -32,6 +32,11 @@ public interface ServiceDefinition {
     /** Returns the replica count of a replicated service; 0 for a stopped service and for other modes. */
     long replicas();
 
+    /** Whether a command such as {@code service stop} has stopped the service. */
+    default boolean stopped() {
+        return false;
+    }
+
     /** Returns how many tasks of a replicated job must complete; empty for other modes. */
     default OptionalLong completions() {
         return OptionalLong.empty();

@@ -2,6 +2,7 @@ package org.skep.rules.placement;
 
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,8 @@ import org.skep.rules.Outdated;
 import org.skep.rules.StockEngine;
 import org.skep.rules.volume.DataNode;
 import org.skep.rules.volume.DrainRules;
+import org.skep.rules.volume.GroupCache;
+import org.skep.rules.volume.GroupCache.Group;
 import org.skep.rules.volume.ImageVolumeRecords;
 import org.skep.rules.volume.MountKind;
 import org.skep.rules.volume.NestedPaths;
@@ -52,14 +55,27 @@ public final class DataTable {
     /** What happens to a task as a whole. {@code MOVES} means that the task gets another node. */
     private record TaskResult(Result drain, Result failure, Optional<String> waitReason) {}
 
+    private record GroupNodes(Group group, List<Node> nodes) {}
+
+    /** The host path of a stopped service blocks only that service's own move. */
+    private record GroupMove(Group group, String nodeId, boolean hasHostPath) {}
+
     private final View stored;
     private final Transaction draft;
     private final MountSearch search;
+    private final GroupCache groups;
+
+    // Each result takes time in proportion to the group, and is the same for all members.
+    private final Map<Group, List<Node>> permittedNodes = new HashMap<>();
+    private final Map<GroupNodes, Optional<String>> firstUsableNodes = new HashMap<>();
+    private final Map<GroupMove, Boolean> movable = new HashMap<>();
+    private final Map<String, Boolean> hasSeveralRecords = new HashMap<>();
 
     private DataTable(View view, Transaction draft, MountSearch search) {
         this.stored = view;
         this.draft = draft;
         this.search = search;
+        this.groups = new GroupCache(draft);
     }
 
     /**
@@ -74,7 +90,11 @@ public final class DataTable {
         tasks.forEach(task -> addVolumesOfSlot(draft, task));
         SourceGroup group = new SourceGroup(draft);
         List<Task> related = Stream.concat(
-                        tasks.stream(), tasks.stream().flatMap(task -> group.otherMembers(task).stream()))
+                        tasks.stream(),
+                        tasks.stream()
+                                .map(new GroupCache(draft)::of)
+                                .distinct()
+                                .flatMap(found -> found.members.stream()))
                 .distinct()
                 .toList();
         Set<String> names = related.stream()
@@ -191,22 +211,22 @@ public final class DataTable {
             return new TaskResult(Result.WAITS, Result.WAITS, restore);
         }
         SourceGroup group = new SourceGroup(draft);
-        List<Task> members = Stream.concat(Stream.of(task), group.otherMembers(task).stream())
-                .toList();
-        List<Node> permitted = draft.nodes().all().stream()
-                .filter(node -> members.stream().allMatch(member -> Outdated.meetsConstraints(node, member.getSpec())))
-                .toList();
+        Group members = groups.of(task);
+        List<Node> permitted = permittedNodes.computeIfAbsent(
+                members,
+                _ -> draft.nodes().all().stream()
+                        .filter(node -> members.members.stream()
+                                .allMatch(member -> Outdated.meetsConstraints(node, member.getSpec())))
+                        .toList());
         DataNode data = group.findNode(task);
         String nodeId = data instanceof DataNode.Recorded recorded
                 ? recorded.locations().get(0).getNodeId()
-                : task.getNodeId().isEmpty()
-                        ? usable(members, permitted).findFirst().orElse("")
-                        : task.getNodeId();
+                : task.getNodeId().isEmpty() ? firstUsable(members, permitted).orElse("") : task.getNodeId();
         List<Node> others = permitted.stream()
                 .filter(node -> !node.getId().equals(nodeId) && PlacementNode.isAvailable(node))
                 .filter(node -> !StockEngine.runsOn(node) || !ImageVolumeRecords.hasStoredVolumes(task, draft))
                 .toList();
-        boolean hasDestination = usable(members, others).findAny().isPresent();
+        boolean hasDestination = firstUsable(members, others).isPresent();
         Optional<String> waitReason = findWaitReason(task, data);
         List<Volume> required = group.required(task);
         if (required.isEmpty()) {
@@ -218,18 +238,32 @@ public final class DataTable {
                 || required.stream().anyMatch(volume -> VolumeLocations.policy(volume) == RelocatePolicy.WAIT)) {
             return new TaskResult(Result.WAITS, Result.WAITS, waitReason);
         }
+        boolean canMove = movable.computeIfAbsent(
+                new GroupMove(members, nodeId, required.stream().anyMatch(Volume::hasHostPath)),
+                move -> canMove(task, move));
+        return new TaskResult(hasDestination && canMove ? Result.MOVES : Result.BLOCKS, Result.WAITS, waitReason);
+    }
+
+    private boolean canMove(Task task, GroupMove move) {
         // The rules of a drain apply to data that exists.
-        for (Task member : members) {
-            Task started = member.toBuilder().setNodeId(nodeId).build();
+        for (Task member : move.group().members) {
+            Task started = member.toBuilder().setNodeId(move.nodeId()).build();
             new SourceRecords(draft).assign(started, Set.of());
             new SourceRecords(draft).start(started);
         }
-        boolean moves = hasDestination
-                && new DrainRules(draft)
-                        .findMoveObstacle(
-                                task, nodeId, name -> search.state(name, nodeId) == HostPathState.PATH_PRESENT)
-                        .isEmpty();
-        return new TaskResult(moves ? Result.MOVES : Result.BLOCKS, Result.WAITS, waitReason);
+        return new DrainRules(draft)
+                .findMoveObstacle(
+                        task, move.nodeId(), name -> search.state(name, move.nodeId()) == HostPathState.PATH_PRESENT)
+                .isEmpty();
+    }
+
+    private Optional<String> firstUsable(Group group, List<Node> nodes) {
+        return firstUsableNodes.computeIfAbsent(
+                new GroupNodes(group, nodes), _ -> usable(group.members, nodes).findFirst());
+    }
+
+    private boolean hasSeveralRecords(Volume volume) {
+        return hasSeveralRecords.computeIfAbsent(volume.getId(), _ -> new SourceGroup(draft).hasSeveralRecords(volume));
     }
 
     /** Returns the IDs of the nodes that have the paths of all the tasks. */
@@ -252,8 +286,11 @@ public final class DataTable {
                             .noneMatch(node -> Outdated.meetsConstraints(node, task.getSpec())));
         }
         VolumeLocation location = recorded.locations().get(0);
-        RecoveryAdvice advice =
-                new RecoveryAdvice(recorded.volume(), new SourceGroup(draft).serviceFlag(task, recorded.volume()));
+        RecoveryAdvice advice = new RecoveryAdvice(
+                recorded.volume(),
+                hasSeveralRecords(recorded.volume())
+                        ? new SourceGroup(draft).serviceFlag(task, recorded.volume())
+                        : "");
         SourceCheck check = new SourceCheck(draft, search, task);
         Optional<Node> dataNode = draft.nodes()
                 .get(location.getNodeId())
@@ -293,9 +330,7 @@ public final class DataTable {
                 .setSource(source.map(Source::name).orElse(mount.getSource()))
                 .setShared(kind == MountKind.SHARED)
                 .setSeparate(kind == MountKind.PER_NODE
-                        || isRequired
-                                && new SourceGroup(draft)
-                                        .hasSeveralRecords(source.get().volume()))
+                        || isRequired && hasSeveralRecords(source.get().volume()))
                 .addAllNodes(kind == MountKind.SHARED ? List.of() : nodes(task, source));
         if (isRequired && result.drain() == Result.MOVES) {
             row.setDrain(Result.MOVES);

@@ -204,6 +204,16 @@ public record OldCopies(View view) {
                 .filter(_ -> tasks.anyMatch(Sources::hasAnonymousData));
     }
 
+    /** Returns a sentence about the old copies that have the volume's name. */
+    public static Optional<String> describeLeft(Volume volume) {
+        return volume.getLocationsList().stream()
+                .filter(copy -> isOldOn(volume, copy.getNodeId()))
+                .map(VolumeLocations::nodeName)
+                .reduce((first, next) -> first + ", " + next)
+                .map(nodes ->
+                        "The earlier data of volume " + Names.of(volume) + " stays on " + nodes + "; " + COMMANDS);
+    }
+
     private static Stream<KeptVolume> ofService(Node node, String serviceId) {
         return node.getDescription().getKeptVolumesList().stream()
                 .filter(volume -> volume.getServiceId().equals(serviceId) && !volume.getRenewed());

@@ -99,6 +99,7 @@ public record SecondWriters(
                         || !new SourceGroup(tx).selectDifferentNodes(List.of(use.task(), second.task())));
     }
 
+    /** Services that have had their own nodes keep their own records, whatever their new constraints are. */
     private boolean ranTogether(Service service, Service other, Writing writing) {
         Optional<Service> first = before.apply(Names.of(service));
         Optional<Service> second = before.apply(Names.of(other));
@@ -106,7 +107,8 @@ public record SecondWriters(
                 && second.isPresent()
                 && !first.get().getExcludedWritersList().contains(Names.of(other))
                 && !second.get().getExcludedWritersList().contains(Names.of(service))
-                && uses(first.get()).anyMatch(use -> use.writing().equals(writing) && shares(use, second.get()));
+                && Stream.of(first.get(), second.get())
+                        .allMatch(old -> uses(old).map(Use::writing).anyMatch(writing::equals));
     }
 
     private void setExcluded(Service holder, Service other, boolean excluded) {
@@ -148,6 +150,8 @@ public record SecondWriters(
 
     private static boolean hasTasks(Service service) {
         return SpecsInUse.required(service)
-                .anyMatch(spec -> !spec.hasReplicated() || spec.getReplicated().getReplicas() > 0);
+                .anyMatch(spec -> spec.hasReplicated()
+                        ? spec.getReplicated().getReplicas() > 0
+                        : !spec.hasGlobal() || !spec.getStopped());
     }
 }

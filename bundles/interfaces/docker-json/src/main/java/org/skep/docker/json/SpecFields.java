@@ -132,6 +132,10 @@ public final class SpecFields {
             DEPENDENCY.list(),
             ServiceSpec::getDependsOnList,
             (spec, dependencies) -> spec.clearDependsOn().addAllDependsOn(dependencies));
+    /** Whether a global service or an on-demand job is stopped. A Skep extension. */
+    public static final Field<Boolean> STOPPED =
+            SERVICE.field("Stopped", Form.SWITCH, ServiceSpec::getStopped, ServiceSpec.Builder::setStopped);
+
     /** The top-level Networks field of old clients. The swarm stores networks in the task template. */
     private static final Field<List<NetworkAttachmentConfig>> DEPRECATED_NETWORKS = SERVICE.field(
             "Networks",
@@ -147,7 +151,7 @@ public final class SpecFields {
                     List.of(GLOBAL, GLOBAL_JOB, REPLICAS, RESTING, MAX_CONCURRENT, TOTAL_COMPLETIONS),
                     RolloutFields.UPDATE.all(),
                     RolloutFields.ROLLBACK.all(),
-                    List.of(ENDPOINT_MODE, PORTS, DEPENDS_ON, DEPRECATED_NETWORKS))
+                    List.of(ENDPOINT_MODE, PORTS, DEPENDS_ON, STOPPED, DEPRECATED_NETWORKS))
             .<Field<?>>flatMap(List::stream)
             .toList();
 

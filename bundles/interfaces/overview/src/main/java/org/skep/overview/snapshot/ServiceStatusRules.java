@@ -9,6 +9,7 @@ import org.skep.control.status.ServiceState;
 import org.skep.control.status.SlotStatus;
 import org.skep.overview.snapshot.Status.Kind;
 import org.skep.protocol.JobRun;
+import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
@@ -43,7 +44,10 @@ record ServiceStatusRules(ServiceState state, Instant now) {
             case STUCK -> new Status(Kind.BAD, "Stuck", reasons(), "see \"service explain " + name + "\"");
             case UNDER_WAY ->
                 new Status(Kind.MOVING, state.awaitsPromotion() ? "Awaits promotion" : "Converging", reasons(), "");
-            case CONVERGED -> state.onDemand() ? ofLastRun() : converged();
+            case CONVERGED ->
+                ServiceDefaults.isStopped(state.service().getSpec())
+                        ? new Status(Kind.IDLE, "Stopped")
+                        : state.onDemand() ? ofLastRun() : converged();
         };
     }
 
@@ -68,8 +72,7 @@ record ServiceStatusRules(ServiceState state, Instant now) {
 
     private Status converged() {
         if (state.total() == 0 && !state.job()) {
-            return new Status(
-                    Kind.IDLE, state.service().getSpec().getReplicated().getResting() ? "Stopped" : "Scaled to 0");
+            return new Status(Kind.IDLE, "Scaled to 0");
         }
         return state.finished() ? new Status(Kind.IDLE, "Completed") : new Status(Kind.GOOD, "Ready");
     }

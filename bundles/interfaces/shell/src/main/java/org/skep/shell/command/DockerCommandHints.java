@@ -34,10 +34,8 @@ final class DockerCommandHints {
         addHint("specify the object type, as in 'service ls' or 'node ls'", "ls");
         addHint("specify the object type, as in 'service rm' or 'node rm'", "rm");
         addHint("'task stats' shows all tasks, 'service top SERVICE' the tasks of a service", "stats, top");
-        addHint(
-                "use 'service scale SERVICE=0' to stop a service's tasks, or 'service rm' to remove the service",
-                "stop, kill, service stop");
-        addHint("use 'service scale SERVICE=1' to start a task", "start, service start");
+        addHint("use 'service stop SERVICE' or 'stack stop STACK'", "stop, kill");
+        addHint("use 'service start SERVICE' or 'stack start STACK'", "start");
         addHint("use 'service update --force SERVICE' to replace a service's tasks", "restart, service restart");
         addHint("use 'info' or 'events'; for other system commands, use 'docker' on the host", "system");
         addHint(

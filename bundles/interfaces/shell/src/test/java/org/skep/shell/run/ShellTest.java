@@ -67,7 +67,7 @@ class ShellTest {
                 "node frob => unknown command: node frob (see 'help node')",
                 "ps => unknown command: ps ('service ps SERVICE' lists the tasks of a service, 'node ps' those of a node)",
                 "docker images => unknown command: images (use 'docker' on the host)",
-                "service stop web => unknown command: service stop (use 'service scale SERVICE=0' to stop a service's tasks, or 'service rm' to remove the service)",
+                "service restart web => unknown command: service restart (use 'service update --force SERVICE' to replace a service's tasks)",
                 "service create --mode bogus img => 'bogus' is not a value of --mode (it takes replicated, global) (see 'service create --help')",
             })
     void usageErrorsPrintOneLineAndExitTwo(String line, String message) throws InterruptedException {

@@ -118,7 +118,8 @@ public record ServiceState(
     }
 
     private static boolean isIdle(Service service) {
-        return ProgramHistory.isSkipped(service)
+        return service.getSpec().hasGlobal() && service.getSpec().getStopped()
+                || ProgramHistory.isSkipped(service)
                 || OnDemandJobs.isOnDemand(service.getSpec())
                         && OnDemandJobs.newestActiveRun(service).isEmpty();
     }
@@ -140,7 +141,7 @@ public record ServiceState(
         return OnDemandJobs.isOnDemand(service.getSpec());
     }
 
-    /** Whether the service is an on-demand job without an active run, or a job that a rollback has skipped. */
+    /** Whether the service is a stopped global service, an on-demand job without an active run, or a job that a rollback has skipped. */
     public boolean idle() {
         return isIdle(service);
     }

@@ -1,5 +1,6 @@
 package org.skep.orchestrator.global;
 
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.skep.orchestrator.plan.ModeOrchestrator;
 import org.skep.orchestrator.plan.ServicePlan;
@@ -42,7 +43,9 @@ public final class GlobalOrchestrator implements ModeOrchestrator {
     }
 
     private static void reconcile(ServicePlan plan, Node node, SlotKey key, Slot slot) {
-        if (slot != null
+        if (plan.service().getSpec().getStopped()) {
+            Optional.ofNullable(slot).ifPresent(plan::stopForResume);
+        } else if (slot != null
                 && Outdated.meetsConstraints(node, plan.service())
                 && new DrainRules(plan.view()).mayStart(slot.newest(), node.getId())) {
             RestartSupervisor.reconcileSlot(plan, slot);

@@ -229,9 +229,11 @@ public final class ServicePlan {
         }
     }
 
-    /** Stops a task and keeps its container, so that the slot's next task can resume the container. */
-    public void stopForResume(Task task) {
-        steps.add(new Step(service, List.of(task), TaskState.SHUTDOWN, true, List.of()));
+    /** Stops the slot's tasks and keeps their containers, so that the slot's next task can resume a container. */
+    public void stopForResume(Slot slot) {
+        slot.tasks().stream()
+                .filter(task -> (TaskStates.isActive(task) || task.equals(slot.newest())) && !task.getResting())
+                .forEach(task -> steps.add(new Step(service, List.of(task), TaskState.SHUTDOWN, true, List.of())));
     }
 
     /** Stops tasks and creates their replacement, atomically. */

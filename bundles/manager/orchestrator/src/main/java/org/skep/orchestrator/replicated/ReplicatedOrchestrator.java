@@ -8,13 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.skep.orchestrator.plan.ModeOrchestrator;
 import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.SlotKey;
-import org.skep.orchestrator.plan.TaskStates;
 import org.skep.orchestrator.restart.RestartSupervisor;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.rules.CheckedUpdates;
@@ -27,8 +29,8 @@ public final class ReplicatedOrchestrator implements ModeOrchestrator {
     @Override
     public void reconcile(ServicePlan plan) {
         Service service = plan.service();
-        if (isStoppedTemporarily(service)) {
-            plan.slots().values().forEach(slot -> stopForResume(plan, slot));
+        if (ServiceDefaults.isStopped(service.getSpec())) {
+            plan.slots().values().forEach(plan::stopForResume);
             return;
         }
         List<Slot> filled = new ArrayList<>();
@@ -37,7 +39,7 @@ public final class ReplicatedOrchestrator implements ModeOrchestrator {
         // Negative if the service has too many replicas.
         long replicaDeficit = service.getSpec().getReplicated().getReplicas() - filled.size();
         if (replicaDeficit > 0) {
-            addReplicas(plan, filled, replicaDeficit);
+            addReplicas(plan, filled, empty, replicaDeficit);
             filled.forEach(slot -> RestartSupervisor.reconcileSlot(plan, slot));
         } else {
             empty.forEach(slot -> remove(plan, slot));
@@ -54,37 +56,22 @@ public final class ReplicatedOrchestrator implements ModeOrchestrator {
         }
     }
 
-    /**
-     * Returns whether the service is stopped with its containers kept for a later start, as by {@code compose stop}.
-     */
-    private static boolean isStoppedTemporarily(Service service) {
-        return service.getSpec().getReplicated().getReplicas() == 0
-                && service.getSpec().getReplicated().getResting();
-    }
-
-    private static void stopForResume(ServicePlan plan, Slot slot) {
-        slot.tasks().stream()
-                .filter(task -> TaskStates.isActive(task) || task == slot.newest())
-                .filter(task -> !task.getResting())
-                .forEach(plan::stopForResume);
-    }
-
     @Override
     public void reconcileSlot(ServicePlan plan, Slot slot) {
         RestartSupervisor.reconcileSlot(plan, slot);
     }
 
-    /** Creates tasks in the lowest free slots. */
-    private static void addReplicas(ServicePlan plan, List<Slot> filled, long replicaDeficit) {
+    /** Creates tasks in the slots of stopped tasks, and then in the lowest free slots. */
+    private static void addReplicas(ServicePlan plan, List<Slot> filled, List<Slot> empty, long replicaDeficit) {
         Set<SlotKey> taken = filled.stream().map(Slot::key).collect(Collectors.toSet());
-        long remaining = replicaDeficit;
-        for (long number = 1; remaining > 0; number++) {
-            SlotKey key = new SlotKey(number, "");
-            if (!taken.contains(key)) {
-                plan.fillSlot(key);
-                remaining--;
-            }
-        }
+        Stream.concat(
+                        empty.stream()
+                                .filter(slot -> slot.newest().getResting())
+                                .map(Slot::key),
+                        LongStream.iterate(1, number -> number + 1).mapToObj(number -> new SlotKey(number, "")))
+                .filter(taken::add)
+                .limit(replicaDeficit)
+                .forEach(plan::fillSlot);
     }
 
     private static boolean hasCanary(Service service, Slot slot) {

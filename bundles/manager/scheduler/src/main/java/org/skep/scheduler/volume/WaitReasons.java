@@ -32,7 +32,8 @@ record WaitReasons(View view, NodeIndex index) {
     static String oldCopy(Volume volume, VolumeLocation copy) {
         String node = VolumeLocations.nodeName(copy);
         return "node " + node + " has the old copy of volume " + Names.of(volume)
-                + " from before a restore; delete that copy, or use it with \"volume update " + Names.of(volume)
+                + " from before a restore; delete that copy with \"old-copy rm\", or use it with \"volume update "
+                + Names.of(volume)
                 + " --use-node " + node + "\"";
     }
 

@@ -22,6 +22,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Role;
@@ -62,11 +64,15 @@ import org.skep.shell.commands.service.ServiceCreate;
 import org.skep.shell.commands.service.ServiceRm;
 import org.skep.shell.commands.service.ServiceRollback;
 import org.skep.shell.commands.service.ServiceScale;
+import org.skep.shell.commands.service.ServiceStart;
+import org.skep.shell.commands.service.ServiceStop;
 import org.skep.shell.commands.service.ServiceUpdate;
 import org.skep.shell.commands.service.ServiceWait;
 import org.skep.shell.commands.stack.StackDeploy;
 import org.skep.shell.commands.stack.StackRm;
 import org.skep.shell.commands.stack.StackRollback;
+import org.skep.shell.commands.stack.StackStart;
+import org.skep.shell.commands.stack.StackStop;
 import org.skep.shell.commands.swarm.SwarmRebalance;
 import org.skep.shell.commands.swarm.SwarmUpdate;
 import org.skep.shell.commands.testing.FakeFeatures;
@@ -154,6 +160,27 @@ public final class Clients implements AutoCloseable {
         return new Result(result.succeeded(), session.stdout() + session.stderr() + result.output());
     }
 
+    /** Returns the rows of {@code old-copy ls}, with the given fields. Spaces separate the fields and the values. */
+    public List<String> oldCopies(String fields) {
+        return run(
+                        ADMIN,
+                        () -> new Result(
+                                true, rows((Outcome.Table<?>) new OldCopyLs(control).run(new FakeSession()), fields)))
+                .output()
+                .lines()
+                .toList();
+    }
+
+    private static <T> String rows(Outcome.Table<T> table, String fields) {
+        return table.rows().stream()
+                .map(row -> Stream.of(fields.split(" "))
+                        .flatMap(field -> table.columns().stream()
+                                .filter(column -> column.field().equals(field)))
+                        .map(column -> column.value().apply(row).toString())
+                        .collect(Collectors.joining(" ")))
+                .collect(Collectors.joining("\n"));
+    }
+
     private static boolean isSuccess(Outcome outcome) {
         return outcome instanceof Outcome.Several several
                 ? several.failures().isEmpty() && several.outcomes().stream().allMatch(Clients::isSuccess)
@@ -186,9 +213,13 @@ public final class Clients implements AutoCloseable {
             case "volume data" -> new VolumeDataCommand(control);
             case "volume create" -> new VolumeCreate(control);
             case "volume rm" -> new VolumeRm(control);
-            case "old-copy ls" -> new OldCopyLs(control);
+
             case "old-copy rm" -> new OldCopyRm(control);
             case "old-copy recover" -> new OldCopyRecover(control);
+            case "stack stop" -> new StackStop(control);
+            case "stack start" -> new StackStart(control);
+            case "service stop" -> new ServiceStop(control);
+            case "service start" -> new ServiceStart(control);
             case "stack rm" -> new StackRm(control);
             case "secret create" -> new SecretCreate(control);
             case "secret update" -> new SecretUpdate(control);

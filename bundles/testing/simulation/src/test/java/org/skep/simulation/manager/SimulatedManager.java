@@ -155,7 +155,7 @@ public final class SimulatedManager implements AutoCloseable {
         plugins.add(bundle, extension);
     }
 
-    PluginSwarm plugin(String bundle) {
+    public PluginSwarm plugin(String bundle) {
         return new PluginSwarm(bundle, context, new LocalLeaderAccess(control.store(), committer::commit, () -> {}));
     }
 

@@ -189,7 +189,15 @@ final class ReplicaVolumeTracker {
                 deleteIfEmpty(record.task(), volume);
             }
         }
-        next.forEach((target, volume) -> kept.put(own.toEntry(target, volume)));
+        next.forEach((target, volume) -> {
+            // A restart on this node must not change the node's description.
+            Entry.Builder entry = own.toEntry(target, volume).toBuilder();
+            kept.find(volume.getName())
+                    .filter(_ -> tasksById.containsKey(record.task().getPredecessorId()))
+                    .ifPresent(known -> entry.getVolumeBuilder()
+                            .setTaskIndex(known.getVolume().getTaskIndex()));
+            kept.put(entry.build());
+        });
         record.update(builder -> builder.clearAnonymousVolumes().putAllAnonymousVolumes(next));
     }
 

@@ -27,7 +27,7 @@ import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.ContainerLabels;
 import org.skep.api.swarm.ServiceOption;
 import org.skep.builds.EngineImageBuilder;
-import org.skep.compose.projects.DependencyGraph;
+import org.skep.command.support.stack.DependencyGraph;
 import org.skep.compose.projects.ProjectServices;
 import org.skep.control.ServiceChanges.Follower;
 import org.skep.control.Stacks;

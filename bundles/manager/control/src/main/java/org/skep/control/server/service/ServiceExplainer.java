@@ -21,6 +21,7 @@ import org.skep.protocol.Placement;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
@@ -255,6 +256,9 @@ final class ServiceExplainer {
     }
 
     private Optional<String> describeMissingReplicas() {
+        if (ServiceDefaults.isStopped(service.getSpec())) {
+            return Optional.of("the service is stopped; to start it, run \"service start " + Names.of(service) + "\"");
+        }
         if (ProgramHistory.isSkipped(service)) {
             return Optional.of(
                     "the job has not run again, because this revision had completed before a rollback or a migration");

@@ -41,8 +41,8 @@ import org.skep.rules.Dependents;
 import org.skep.rules.JobVersions;
 import org.skep.rules.OnDemandJobs;
 import org.skep.rules.Revisions;
-import org.skep.rules.ServiceWarnings;
 import org.skep.rules.placement.DataGuard.Consent;
+import org.skep.rules.warning.ServiceWarnings;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 

@@ -3,6 +3,7 @@ package org.skep.control.server.service;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskPorts;
 import org.skep.protocol.UpdateStatus.UpdateState;
@@ -12,8 +13,7 @@ import org.skep.rules.volume.VolumeUse;
 import org.skep.store.View;
 
 /**
- * Replaces a service's specification and keeps the previous specification for a rollback. The {@code resting} field of
- * a specification means that the service is stopped.
+ * Replaces a service's specification and keeps the previous specification for a rollback.
  */
 public final class ServiceSpecUpdater {
 
@@ -34,9 +34,9 @@ public final class ServiceSpecUpdater {
                 PreStartSteps.begin(changed);
             }
         }
-        if (!next.getReplicated().getResting()) {
+        if (!ServiceDefaults.isStopped(next)) {
             changed.clearReplicasBeforeStop();
-        } else if (!before.getSpec().getReplicated().getResting()) {
+        } else if (!ServiceDefaults.isStopped(before.getSpec())) {
             changed.setReplicasBeforeStop(before.getSpec().getReplicated().getReplicas());
         }
     }
@@ -45,7 +45,7 @@ public final class ServiceSpecUpdater {
     private static boolean onlyStarts(ServiceSpec before, ServiceSpec next) {
         ServiceSpec.Builder restarted = before.toBuilder();
         restarted.getTaskBuilder().setForceUpdate(next.getTask().getForceUpdate());
-        return before.getReplicated().getResting() && !tasksDiffer(restarted.build(), next);
+        return ServiceDefaults.isStopped(before) && !tasksDiffer(restarted.build(), next);
     }
 
     /**
@@ -54,7 +54,7 @@ public final class ServiceSpecUpdater {
      */
     static boolean keepsUpdateRunning(Service service, ServiceSpec next) {
         return SpecsInUse.isUpdating(service)
-                && !next.getReplicated().getResting()
+                && !ServiceDefaults.isStopped(next)
                 && !tasksDiffer(service.getSpec(), next);
     }
 

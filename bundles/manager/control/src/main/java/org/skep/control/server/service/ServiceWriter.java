@@ -14,6 +14,7 @@ import org.skep.protocol.JobStatus;
 import org.skep.protocol.LogPosition;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
@@ -146,8 +147,8 @@ public record ServiceWriter(
         PreStartSteps.retry(changed);
         Service service = changed.clearUpdateStatus().build();
         // Jobs and stopped ("resting") services have no rolling updates.
-        boolean hasRollingUpdates = !ServiceValidator.isJob(service.getSpec())
-                && !service.getSpec().getReplicated().getResting();
+        boolean hasRollingUpdates =
+                !ServiceValidator.isJob(service.getSpec()) && !ServiceDefaults.isStopped(service.getSpec());
         // A paused update stays unfinished, even if the update has stopped all old tasks.
         boolean retried = SpecsInUse.isUnfinished(before)
                 && before.getUpdateStatus().getState() == UpdateStatus.UpdateState.PAUSED

@@ -40,7 +40,12 @@ public record SpecDefinition(ServiceSpec spec) implements ServiceDefinition {
 
     @Override
     public long replicas() {
-        return spec.getReplicated().getResting() ? 0 : spec.getReplicated().getReplicas();
+        return stopped() ? 0 : spec.getReplicated().getReplicas();
+    }
+
+    @Override
+    public boolean stopped() {
+        return ServiceDefaults.isStopped(spec);
     }
 
     @Override

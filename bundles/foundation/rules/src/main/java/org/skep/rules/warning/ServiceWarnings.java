@@ -1,4 +1,4 @@
-package org.skep.rules;
+package org.skep.rules.warning;
 
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +14,9 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
+import org.skep.rules.CheckedUpdates;
+import org.skep.rules.Constraint;
+import org.skep.rules.Dependents;
 import org.skep.rules.volume.OldCopies;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeUse;

@@ -1,4 +1,4 @@
-package org.skep.control.server.volume;
+package org.skep.volumes.oldcopy;
 
 import java.util.List;
 import org.osgi.service.component.annotations.Activate;
@@ -11,6 +11,7 @@ import org.skep.protocol.HostPaths;
 import org.skep.protocol.Names;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.VolumeLocation;
+import org.skep.rules.volume.OldCopies;
 import org.skep.store.View;
 
 /** Reports the data of volumes that no task uses, such as data on a node that was down when the volume was created. */
@@ -46,8 +47,8 @@ public final class UnusedDataCheck implements SwarmCheck {
         return Finding.warning(
                         "the node has other data of volume " + volume,
                         "The volume's tasks do not see that data.",
-                        "To use that data, run \"volume update " + volume + " --use-node " + node
-                                + "\". Otherwise delete the data on that host.")
+                        "To use that data, run \"volume update " + volume + " --use-node " + node + "\". Otherwise, "
+                                + OldCopies.COMMANDS + ".")
                 .on(node);
     }
 }

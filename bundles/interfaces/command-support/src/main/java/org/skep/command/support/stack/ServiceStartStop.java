@@ -1,4 +1,4 @@
-package org.skep.compose.projects;
+package org.skep.command.support.stack;
 
 import java.time.Duration;
 import java.time.InstantSource;
@@ -14,49 +14,70 @@ import org.skep.command.support.progress.WaitLoop;
 import org.skep.command.support.service.Requesters;
 import org.skep.control.Control;
 import org.skep.control.LeaderStub;
+import org.skep.control.status.DeploymentTracker;
 import org.skep.control.status.Goal;
 import org.skep.control.status.TaskStatuses;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.control.RevisionList;
+import org.skep.rules.OnDemandJobs;
 
 /**
- * Starts and stops services by changing their replica count. A stopped service has zero replicas and the
- * {@code resting} flag in its spec. The flag keeps the service's containers, so that the service's next tasks reuse the
- * containers.
+ * Starts and stops services. A stopped replicated service has zero replicas and the {@code resting} flag in its spec, and
+ * another service has the {@code stopped} flag. The service's next tasks reuse the containers.
  */
-record ServiceStartStop(Control control, InstantSource clock, Session session) {
+public record ServiceStartStop(Control control, InstantSource clock, Session session) {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /** Starts a service that is stopped or has exited. */
-    Service start(Service service) {
+    public Service start(Service service) {
         return hasLiveTasks(service) ? service : update(service, this::startedSpec);
     }
 
     /** Replaces the service's containers. */
-    Service recreate(Service service) {
+    public Service recreate(Service service) {
         return update(service, this::startedSpec);
     }
 
-    Service stop(Service service) {
+    /** Does not change a job that runs at each update. */
+    public Service stop(Service service) {
+        return update(service, current -> {
+            ServiceSpec spec = current.getSpec();
+            if (spec.hasReplicated()) {
+                return hasZeroReplicas(current)
+                        ? spec
+                        : withReplicas(current, 0, spec.getTask().getForceUpdate());
+            }
+            return spec.toBuilder()
+                    .setStopped(spec.hasGlobal() || OnDemandJobs.isOnDemand(spec))
+                    .build();
+        });
+    }
+
+    /** Gives a stopped service the specification that it had before the stop. */
+    public Service resume(Service service) {
         return update(
                 service,
                 current -> hasZeroReplicas(current)
-                        ? current.getSpec()
-                        : withReplicas(current, 0, current.getSpec().getTask().getForceUpdate()));
+                                && current.getSpec().getReplicated().getResting()
+                        ? withReplicas(
+                                current,
+                                replicasBeforeStop(current),
+                                current.getSpec().getTask().getForceUpdate())
+                        : current.getSpec().toBuilder().clearStopped().build());
     }
 
     /** @return false if a service is still running after the timeout */
-    boolean awaitStopped(List<Service> services, Duration timeout) throws InterruptedException {
+    public boolean awaitStopped(List<Service> services, Duration timeout) throws InterruptedException {
         return WaitLoop.every(POLL_INTERVAL, () -> services.stream().noneMatch(this::hasLiveTasks))
                 .deadline(clock, clock.instant().plus(timeout))
                 .until(stopped -> stopped);
     }
 
     /** Waits until none of these services has a running task, and warns about tasks on nodes that are down. */
-    void awaitStopped(List<Service> services) throws InterruptedException {
+    public void awaitStopped(List<Service> services) throws InterruptedException {
         WaitLoop.every(POLL_INTERVAL, () -> services.stream().noneMatch(this::hasLiveTasks))
                 .until(stopped -> stopped);
         DownNodes down = new DownNodes(control);
@@ -68,12 +89,13 @@ record ServiceStartStop(Control control, InstantSource clock, Session session) {
         }
     }
 
-    /** Waits until all of these services run or have completed. As with {@code compose up -d}, they need not be healthy. */
-    void awaitStarted(String project, List<Service> services) throws InterruptedException {
+    /** Waits until all of these services run or have completed. */
+    public void awaitStarted(String project, List<Service> services, DeploymentTracker.Options options, boolean quiet)
+            throws InterruptedException {
         Map<String, Goal> goals = new LinkedHashMap<>();
         services.forEach(service -> goals.put(service.getId(), Goal.RUNNING));
-        boolean quiet = false;
-        new StackConvergence(control, clock, session, ProjectDeployer.UNTIL_RUNNING).await(project, goals, quiet);
+
+        new StackConvergence(control, clock, session, options).await(project, goals, quiet);
     }
 
     private Service update(Service service, Function<Service, ServiceSpec> newSpec) {
@@ -138,7 +160,7 @@ record ServiceStartStop(Control control, InstantSource clock, Session session) {
         return changed.build();
     }
 
-    boolean hasLiveTasks(Service service) {
+    public boolean hasLiveTasks(Service service) {
         DownNodes down = new DownNodes(control);
         return control.tasks().allOfService(service.getId()).stream()
                 .anyMatch(task -> TaskStatuses.isLive(task) && !down.contains(task.getNodeId()));

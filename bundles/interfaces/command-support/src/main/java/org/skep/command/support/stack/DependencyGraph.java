@@ -1,4 +1,4 @@
-package org.skep.compose.projects;
+package org.skep.command.support.stack;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,12 +24,12 @@ public record DependencyGraph(List<Service> all) {
     }
 
     /** Returns the given services and their transitive dependencies. */
-    List<Service> withDependencies(List<Service> started) {
+    public List<Service> withDependencies(List<Service> started) {
         return expand(started, DependencyGraph::dependsOn);
     }
 
     /** Returns all services, each after its dependencies. */
-    List<Service> dependenciesFirst() {
+    public List<Service> dependenciesFirst() {
         List<Service> ordered = new ArrayList<>();
         Set<String> visited = new HashSet<>();
         all.forEach(service -> visit(service, visited, ordered));
