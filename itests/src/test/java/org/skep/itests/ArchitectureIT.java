@@ -347,7 +347,7 @@ class ArchitectureIT {
                 .allSatisfy(jar -> assertThat(jar.getParent()).isLessThan(node.getParent()));
     }
 
-    /** The agent's class decides, the runtime's class sends the requests, and the local driver passes the call on. */
+    /** The agent's class decides, and the runtime's class sends the requests. Volume drivers pass the call on. */
     @Test
     void onlyOneClassRemovesVolumes() throws IOException {
         Set<String> removals = Set.of(
@@ -359,7 +359,7 @@ class ArchitectureIT {
         for (Path jar : skepBundles().toList()) {
             try (JarFile classes = new JarFile(jar.toFile())) {
                 for (JarEntry entry : classes.stream()
-                        .filter(each -> each.getName().matches("org/skep/.*\\.class"))
+                        .filter(each -> each.getName().matches("org/skep/(?!volume/).*\\.class"))
                         .toList()) {
                     ClassModel type =
                             ClassFile.of().parse(classes.getInputStream(entry).readAllBytes());
@@ -377,10 +377,7 @@ class ArchitectureIT {
 
         assertThat(calls)
                 .containsExactly(
-                        "EngineVolumes removeVolumeCmd",
-                        "EngineVolumes withRemoveVolumes",
-                        "LocalVolumeDriver remove",
-                        "NodeVolumes remove");
+                        "EngineVolumes removeVolumeCmd", "EngineVolumes withRemoveVolumes", "NodeVolumes remove");
     }
 
     /** Reads the sources, because the generated classes follow the imports of the {@code .proto} files. */

@@ -50,6 +50,7 @@ import org.skep.protocol.stack.StackSpec;
 import org.skep.rules.Revisions;
 import org.skep.rules.SpecsInUse;
 import org.skep.rules.placement.DataGuard.Consent;
+import org.skep.rules.volume.SecondWriters;
 import org.skep.rules.warning.ServiceWarnings;
 import org.skep.stacks.ReleaseUndo.LaterUpdates;
 import org.skep.stacks.StackDeployment.Mode;
@@ -162,11 +163,15 @@ public final class StackOperations implements ControlMethods {
         return "the change will be refused: " + error.line();
     }
 
-    private static Consent consent(StackSpec files, Consumer<SkepException> onRefusal) {
+    private static Consent consent(StackSpec files, boolean isDeploy, Consumer<SkepException> onRefusal) {
         Set<String> declared = new HashSet<>(files.getOtherDeclaredServicesList());
         files.getServicesList()
                 .forEach(service -> declared.add(service.getAnnotations().getName()));
-        return new Consent(Optional.of(declared::contains), files.getStartEmpty(), onRefusal);
+        return new Consent(
+                Optional.of((one, other) -> declared.contains(one) && declared.contains(other)),
+                isDeploy,
+                files.getStartEmpty(),
+                onRefusal);
     }
 
     private static List<StackChange> withWarnings(List<StackChange> changes, Stream<String> warnings) {
@@ -200,7 +205,7 @@ public final class StackOperations implements ControlMethods {
                 .map(service -> extensions.withTaskPorts(store, service))
                 .toList();
 
-        return DryRunAbort.update(store, dryRun, consent(spec, onRefusal), tx -> {
+        return DryRunAbort.update(store, dryRun, consent(spec, /* isDeploy= */ true, onRefusal), tx -> {
             ReleaseWriter release =
                     new ReleaseWriter(stack, tx, serviceWriter.clock().instant());
             StackSpec deployed = spec.toBuilder()
@@ -360,7 +365,7 @@ public final class StackOperations implements ControlMethods {
         Predicate<Key> removed = unlessPluginsUse(stack, spec, plan.removed()::contains);
         Consumer<StackDeployment> prepared = prepare(spec, /* rollback= */ true);
 
-        return DryRunAbort.update(store, dryRun, consent(plan.files(), Consent.REFUSE), tx -> {
+        return DryRunAbort.update(store, dryRun, consent(plan.files(), /* isDeploy= */ false, Consent.REFUSE), tx -> {
             if (!plan.equals(RollbackPlan.of(tx, stack, number, later))) {
                 throw ControlErrors.outOfSequence("stack", stack);
             }
@@ -408,7 +413,7 @@ public final class StackOperations implements ControlMethods {
         return DryRunAbort.update(
                 store,
                 dryRun,
-                Consent.ofExisting(name -> saved.view().services().named(name).isPresent()),
+                Consent.ofExisting((one, other) -> ranTogether(saved.view(), one, other)),
                 tx -> Stream.of(
                                 writer.write(tx, spec, prepared, serviceWriter, by),
                                 lastChange.apply(tx),
@@ -416,6 +421,14 @@ public final class StackOperations implements ControlMethods {
                                 writer.warnings())
                         .flatMap(List::stream)
                         .toList());
+    }
+
+    private static boolean ranTogether(View backup, String one, String other) {
+        return backup.services()
+                .named(one)
+                .flatMap(
+                        first -> backup.services().named(other).filter(second -> !SecondWriters.exclude(first, second)))
+                .isPresent();
     }
 
     static Revision.Builder revision(StackSpec files, Requester by, String commit) {

@@ -117,6 +117,22 @@ class DataGuaranteesTest extends StackFixture {
         run("service start app_db");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"stack start -d app", "service scale -d app_db=1", "stack rollback -d --to 2 app"})
+    void renameOfAStoppedServiceDoesNotLetBothStart(String command) {
+        start(DB);
+        run("stack stop app");
+        assertThat(deploy("app", file(db("postgres", "volumes: ['data:/data'], environment: [A=b]")))
+                        .succeeded())
+                .isTrue();
+
+        world.run(command);
+        world.time.advance(20);
+
+        assertThat(hostsOf("db")).isEmpty();
+        assertThat(hostsOf("postgres")).hasSize(1);
+    }
+
     @Test
     void withoutAFileOnlyServicesWithOtherRolesShareInAStack() {
         String member = " -l com.docker.stack.namespace=app --mount source=files,target=/files app";
@@ -183,9 +199,12 @@ class DataGuaranteesTest extends StackFixture {
         run("service update -d --mount-add source=new,target=/data app_db");
     }
 
-    @Test
-    void namedVolumeDoesNotHideAnAnonymousVolumeWithFiles() {
+    @ParameterizedTest
+    @ValueSource(strings = {"service scale app_db=1", "service scale app_db=0", "stack stop app"})
+    void namedVolumeDoesNotHideAnAnonymousVolumeWithFiles(String command) {
         start("  db: {image: 'cache:good'}\n");
+        run(command);
+        world.time.advance(10);
 
         assertFails(
                 "service update -d --mount-add source=new,target=/image/volume app_db",

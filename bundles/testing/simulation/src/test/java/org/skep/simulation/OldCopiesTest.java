@@ -8,10 +8,13 @@ import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Data;
 import org.skep.simulation.host.Host;
+import org.skep.simulation.manager.InitialState;
+import org.skep.store.View;
 
 /** Fixed examples of the data that stays as old copies. */
 class OldCopiesTest extends StackFixture {
@@ -110,6 +113,54 @@ class OldCopiesTest extends StackFixture {
 
         skip(Duration.ofDays(1));
         assertThat(first.volumes.all()).isEmpty();
+    }
+
+    @Test
+    void copyOfAServiceThatARestoreBringsBackGetsANewPeriod() {
+        start(ANONYMOUS);
+        run("service scale app_db=0");
+        View backup = world.view();
+        run("stack rm app");
+        world.time.advance(15);
+        world.replaceManager(InitialState.forced(backup));
+        skip(Duration.ofDays(30));
+
+        run("stack rm app");
+
+        assertThat(copies("Reason")).containsExactly("service removed");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stack stop app, stack start app", "service scale app_db=0, service scale app_db=1"})
+    void volumeOfAnAbortedCanaryDoesNotReplaceTheReplicasVolume(String stop, String start) {
+        start("  db: {image: 'cache:good', x-skep: {update: {canary: 1}}, " + on("host1") + "}\n");
+        List<Object> before = origins("app_db");
+        run("service update -d --no-resolve-image --image cache:good2 app_db");
+        world.time.advance(20);
+        assertThat(origins("app_db")).hasSize(2);
+        assertFails("stack stop app", "service rollback app_db");
+        run("service rollback app_db");
+        world.time.advance(20);
+
+        run(stop);
+        skip(Duration.ofDays(8));
+        run(start);
+
+        assertThat(origins("app_db")).isEqualTo(before);
+    }
+
+    @Test
+    void volumeThatAServiceMountsByItsNameIsNoOldCopy() {
+        start(ANONYMOUS);
+        String name =
+                Container.source(world.working("app_db").getFirst().mounts().getLast());
+        run("service rm app_db");
+        run("service create --no-resolve-image --replicas 0 --name next --mount source=" + name + ",target=/data db");
+
+        skip(Duration.ofDays(8));
+
+        assertThat(copies()).isEmpty();
+        assertThat(first.read(name)).isPresent();
     }
 
     private void skip(Duration duration) {

@@ -80,7 +80,7 @@ final class MigrationWriter {
         for (Volume volume : objects.getVolumesList()) {
             attempt("volume", Names.of(volume), () -> newVolumes.add(prepare(volume)));
         }
-        DryRunAbort.update(store, request.getDryRun(), Consent.ofExisting(_ -> true), tx -> {
+        DryRunAbort.update(store, request.getDryRun(), Consent.ofExisting((_, _) -> true), tx -> {
             replaceJournal(tx);
             remove(tx);
             create(tx, newNetworks, newVolumes);

@@ -81,8 +81,8 @@ record SnapshotProcedures(VolumeRun member) {
         Node node = node(selection);
         VolumeBackupStep.Builder step = member.step(selection.getTarget(), selection.getSourceVolume());
         member.showStep("opening the repository");
-        requireReplaceable(node, selection.getOverwrite());
         VolumeSnapshot snapshot = selectSnapshot(node, step, selection);
+        requireReplaceable(node, selection.getOverwrite());
         VolumeBackupStepResult downloaded = download(
                 node, step.setSnapshot(snapshot.getId()).setSeries(snapshot.getSeries()), member::checkNotEnded);
         try {

@@ -67,7 +67,7 @@ public final class OldCopyLs implements ShellCommand {
         return copy.getData().hasSizeBytes() ? DecimalSize.print(copy.getData().getSizeBytes()) : "unknown";
     }
 
-    static String reason(OldCopy copy) {
+    private static String reason(OldCopy copy) {
         return switch (copy.getReason()) {
             case REPLACED, UNRECOGNIZED ->
                 "earlier data of volume " + copy.getVolume().getFormerName();

@@ -15,6 +15,9 @@ import org.skep.command.support.Confirmation;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.control.support.ControlErrors;
+import org.skep.protocol.volume.OldCopy;
+import org.skep.rules.volume.OldCopies;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -44,21 +47,23 @@ public final class OldCopyRm implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        String listed = force
-                ? ""
-                : control.volumes().oldCopies().stream()
-                        .filter(copy -> ids.contains(copy.getId()))
-                        .map(copy -> "\n  %s on %s: %s, %s of service %s, %s"
-                                .formatted(
-                                        copy.getId(),
-                                        copy.getHostname(),
-                                        OldCopyLs.size(copy),
-                                        copy.getVolume().getTarget(),
-                                        copy.getVolume().getService(),
-                                        OldCopyLs.reason(copy)))
-                        .collect(Collectors.joining());
-        if (!force && !new Confirmation(session).confirm("This will delete the files of these old copies:" + listed)) {
-            throw SkepException.user("CANCELLED", "old-copy rm has been cancelled", "");
+        if (!force) {
+            List<OldCopy> copies = control.volumes().oldCopies();
+            String listed = ids.stream()
+                    .map(id -> copies.stream()
+                            .filter(copy -> copy.getId().equals(id))
+                            .findFirst()
+                            .orElseThrow(() -> ControlErrors.notFound("old copy", id)))
+                    .map(copy -> "\n  %s of %s on %s: %s"
+                            .formatted(
+                                    copy.getId(),
+                                    OldCopies.describeOwner(copy),
+                                    copy.getHostname(),
+                                    OldCopyLs.size(copy)))
+                    .collect(Collectors.joining());
+            if (!new Confirmation(session).confirm("This will delete the files of these old copies:" + listed)) {
+                throw SkepException.user("CANCELLED", "old-copy rm has been cancelled", "");
+            }
         }
         return Outcome.each(ids, id -> {
             control.volumes().removeOldCopy(id);

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,20 +31,25 @@ public final class DataGuard implements Transaction, ForwardingView {
     /**
      * What the user has asked for.
      *
-     * @param declared selects the names of the services that one Compose file declares; empty without a file
+     * @param together tests whether two services, by their names, belong together; empty without a Compose file
+     * @param isDeploy whether the user has just supplied that file. Only then does it permit a pair that was excluded.
      * @param startEmpty whether a mount with data may switch to a source that does not exist yet
      * @param onRefusal throws the error, except in a preview
      */
-    public record Consent(Optional<Predicate<String>> declared, boolean startEmpty, Consumer<SkepException> onRefusal) {
+    public record Consent(
+            Optional<BiPredicate<String, String>> together,
+            boolean isDeploy,
+            boolean startEmpty,
+            Consumer<SkepException> onRefusal) {
         public static final Consumer<SkepException> REFUSE = error -> {
             throw error;
         };
 
-        public static final Consent NONE = new Consent(Optional.empty(), false, REFUSE);
+        public static final Consent NONE = new Consent(Optional.empty(), false, false, REFUSE);
 
         /** For services that have already run together, with their present sources. */
-        public static Consent ofExisting(Predicate<String> names) {
-            return new Consent(Optional.of(names), true, REFUSE);
+        public static Consent ofExisting(BiPredicate<String, String> together) {
+            return new Consent(Optional.of(together), false, true, REFUSE);
         }
     }
 
@@ -121,9 +126,10 @@ public final class DataGuard implements Transaction, ForwardingView {
         SecondWriters writers = new SecondWriters(
                 tx,
                 this::findBefore,
-                (one, other) -> consent.declared()
-                        .map(names -> names.test(Names.of(one)) && names.test(Names.of(other)))
-                        .orElseGet(() -> SecondWriters.haveDifferentRoles(one, other)));
+                (one, other) -> (consent.isDeploy() || !SecondWriters.exclude(one, other))
+                        && consent.together()
+                                .map(together -> together.test(Names.of(one), Names.of(other)))
+                                .orElseGet(() -> SecondWriters.haveDifferentRoles(one, other)));
         for (Service service : changed) {
             writers.check(service)
                     .map(conflict -> conflict.error(

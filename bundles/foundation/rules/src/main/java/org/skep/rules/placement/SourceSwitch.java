@@ -1,10 +1,12 @@
 package org.skep.rules.placement;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
+import org.skep.api.runtime.ContainerLabels;
 import org.skep.protocol.AnonymousVolume;
 import org.skep.protocol.HostPaths;
 import org.skep.protocol.Mount;
@@ -17,6 +19,7 @@ import org.skep.protocol.value.ShellWords;
 import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.rules.SpecsInUse;
+import org.skep.rules.volume.OldCopies;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeUse;
 import org.skep.store.View;
@@ -57,15 +60,22 @@ public record SourceSwitch(String service, String target, Present from, String t
                     String name = source.map(Names::of)
                             .or(() -> use.name(next, mount))
                             .orElse("");
-                    boolean exists = source.filter(HostPaths::isVolume)
-                            .filter(volume -> !createdVolumeIds.contains(volume.getId()))
-                            .isPresent();
+                    // "compose up --renew-anon-volumes" asks for an empty volume.
+                    boolean exists = name.isEmpty() && generation(after) > generation(before)
+                            || source.filter(HostPaths::isVolume)
+                                    .filter(volume -> !createdVolumeIds.contains(volume.getId()))
+                                    .isPresent();
                     String target = HostPaths.normalize(mount.getTarget());
                     return exists
                             ? Stream.empty()
                             : present(view, before, target, name)
                                     .map(from -> new SourceSwitch(Names.of(after), target, from, name));
                 });
+    }
+
+    private static long generation(Service service) {
+        return ContainerLabels.volumeGeneration(
+                service.getSpec().getTask().getContainer().getLabelsMap());
     }
 
     /** Returns nothing if the service has the new source at the target already. */
@@ -88,18 +98,22 @@ public record SourceSwitch(String service, String target, Present from, String t
                         VolumeLocations.inUse(source.volume()).stream()
                                 .map(VolumeLocation::getNodeId)
                                 .toList()));
-        List<Task> live = view.tasks().allOfService(service.getId()).stream()
-                .filter(VolumeUse::isLive)
+        List<Present> anonymous = Stream.concat(
+                        view.tasks().allOfService(service.getId()).stream()
+                                .filter(VolumeUse::isLive)
+                                .flatMap(task -> anonymousVolumes(task, target)
+                                        .map(volume -> Map.entry(task.getNodeId(), volume.getName()))),
+                        new OldCopies(view)
+                                .findVolumes(service, target)
+                                .map(kept ->
+                                        Map.entry(kept.getKey(), kept.getValue().getName())))
+                .distinct()
+                .map(volume -> new Present("an anonymous volume", volume.getValue(), List.of(volume.getKey())))
                 .toList();
-        Stream<Present> anonymous = live.stream()
-                .flatMap(task -> anonymousVolumes(task, target)
-                        .filter(volume -> !volume.getUnused())
-                        .map(volume ->
-                                new Present("an anonymous volume", volume.getName(), List.of(task.getNodeId()))));
-        boolean returnsToAnonymous = newName.isEmpty()
-                && live.stream()
-                        .anyMatch(
-                                task -> anonymousVolumes(task, target).findAny().isPresent());
+        boolean returnsToAnonymous = newName.isEmpty() && !anonymous.isEmpty();
+        boolean hasSource = tasks.getLast().getSpec().getContainer().getMountsList().stream()
+                .anyMatch(mount -> HostPaths.normalize(mount.getTarget()).equals(target)
+                        && !mount.getSource().isEmpty());
         boolean isUnchanged = tasks.getLast().getSpec().getContainer().getMountsList().stream()
                 .filter(mount -> HostPaths.normalize(mount.getTarget()).equals(target))
                 .anyMatch(mount -> new VolumeUse(view)
@@ -107,7 +121,9 @@ public record SourceSwitch(String service, String target, Present from, String t
                         .map(Names::of)
                         .orElse(mount.getSource())
                         .equals(newName));
-        return isUnchanged || returnsToAnonymous ? Stream.empty() : Stream.concat(named, anonymous);
+        return isUnchanged || returnsToAnonymous
+                ? Stream.empty()
+                : Stream.concat(named, anonymous.stream().filter(_ -> !hasSource));
     }
 
     private static Stream<AnonymousVolume> anonymousVolumes(Task task, String target) {

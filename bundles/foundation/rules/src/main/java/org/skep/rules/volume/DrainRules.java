@@ -129,7 +129,7 @@ public record DrainRules(View view) {
                         .filter(anonymous -> withFiles.contains(anonymous.getName())
                                 || !anonymous.getRenewed()
                                         && anonymous.getCoveredVolumesList().contains(Names.of(volume)))
-                        .map(anonymous -> describeAnonymous(task, anonymous.getTarget(), volume)));
+                        .map(anonymous -> describeAnonymous(task, anonymous, volume)));
         Stream<String> unknown = new VolumeUse(view)
                 .tasks(volume).stream()
                         .filter(VolumeUse::isActive)
@@ -144,10 +144,12 @@ public record DrainRules(View view) {
         return Stream.concat(kept, unknown).min(Comparator.naturalOrder());
     }
 
-    private static String describeAnonymous(Task task, String target, Volume volume) {
-        return "service " + Sources.serviceName(task) + " has an anonymous volume at " + target
+    private static String describeAnonymous(Task task, AnonymousVolume anonymous, Volume volume) {
+        return "service " + Sources.serviceName(task) + " has an anonymous volume at " + anonymous.getTarget()
                 + ", which is not part of volume " + Names.of(volume)
-                + "; mount a named volume there, or scale the service to 0 for the move, which leaves its files as an old copy";
+                + (anonymous.getName().isEmpty()
+                        ? "; upgrade the node first, because version 0.7.0 would delete the files"
+                        : "; mount a named volume there, or scale the service to 0 for the move, which leaves its files as an old copy");
     }
 
     /** Returns whether the drain of the task's node leaves the task alone. */

@@ -31,6 +31,11 @@ import org.skep.store.View;
 public record OldCopies(View view) {
     public static final String COMMANDS = "\"old-copy ls\" lists the old copies, and \"old-copy rm\" deletes them";
 
+    /** An aborted canary is newer than the task that serves its slot. */
+    public static final Comparator<Task> CURRENT_TASK_LAST = Comparator.comparing(VolumeUse::isActive)
+            .thenComparing(Task::getResting)
+            .thenComparing(LogPosition.OLDEST_TASK_FIRST);
+
     private static final int ID_BYTES = 6;
     private static final TableIndex<Node> BY_SERVICE =
             TableIndex.of(node -> node.getDescription().getKeptVolumesList().stream()
@@ -111,6 +116,10 @@ public record OldCopies(View view) {
 
     /** Returns empty while the replica uses the volume, or may use the volume at its next start. */
     private Optional<Reason> findReason(Node node, KeptVolume volume) {
+        if (view.volumes().named(volume.getName()).isPresent()) {
+            // A service mounts the volume by its name.
+            return Optional.empty();
+        }
         if (!volume.getFormerName().isEmpty()) {
             return Optional.of(Reason.REPLACED);
         }
@@ -133,7 +142,7 @@ public record OldCopies(View view) {
         return view.tasks().inSlot(volume.getServiceId(), volume.getSlot()).stream()
                 .filter(task -> task.getDesiredState() != TaskState.REMOVE && !PreStartSteps.isStep(task))
                 .filter(task -> task.getSlot() != 0 || task.getNodeId().equals(node.getId()))
-                .max(LogPosition.OLDEST_TASK_FIRST)
+                .max(CURRENT_TASK_LAST)
                 .map(newest -> findReason(node, volume, newest))
                 .orElse(Optional.of(Reason.SCALED_DOWN));
     }
@@ -143,7 +152,10 @@ public record OldCopies(View view) {
             return Optional.of(Reason.MOVED).filter(_ -> VolumeUse.hasStarted(newest));
         }
         return find(newest, volume)
-                .filter(used -> used.getUnused() || !isSame(used, volume) && VolumeUse.hasStarted(newest))
+                .filter(used -> used.getUnused()
+                        || !isSame(used, volume)
+                                && VolumeUse.hasStarted(newest)
+                                && (VolumeUse.isActive(newest) || newest.getResting()))
                 .map(used -> isSame(used, volume) ? Reason.NOT_MOUNTED : Reason.RENEWED);
     }
 
@@ -201,7 +213,10 @@ public record OldCopies(View view) {
     public static Optional<String> describeRemoval(String service, Stream<Task> tasks) {
         return Optional.of("the files in the anonymous volumes of service " + service + " stay as old copies for "
                         + VolumeLocations.OLD_COPY_EXPIRY.toDays() + " days; " + COMMANDS)
-                .filter(_ -> tasks.anyMatch(Sources::hasAnonymousData));
+                .filter(_ -> tasks.flatMap(task -> task.getStatus().getAnonymousVolumesList().stream())
+                        // A node with version 0.7.0 reports no names, and keeps no copies.
+                        .anyMatch(volume ->
+                                !volume.getRenewed() && !volume.getName().isEmpty()));
     }
 
     /** Returns a sentence about the old copies that have the volume's name. */
@@ -212,6 +227,16 @@ public record OldCopies(View view) {
                 .reduce((first, next) -> first + ", " + next)
                 .map(nodes ->
                         "The earlier data of volume " + Names.of(volume) + " stays on " + nodes + "; " + COMMANDS);
+    }
+
+    /** Returns the anonymous volumes at a target that the service's replicas may get again, with their nodes' IDs. */
+    public Stream<Map.Entry<String, KeptVolume>> findVolumes(Service service, String target) {
+        return view.nodes()
+                .by(BY_SERVICE)
+                .get(service.getId())
+                .flatMap(node -> ofService(node, service.getId())
+                        .filter(volume -> volume.getTarget().equals(target))
+                        .map(volume -> Map.entry(node.getId(), volume)));
     }
 
     private static Stream<KeptVolume> ofService(Node node, String serviceId) {

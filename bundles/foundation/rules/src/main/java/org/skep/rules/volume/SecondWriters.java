@@ -86,6 +86,12 @@ public record SecondWriters(
                 && !role(one).equals(role(other));
     }
 
+    /** Returns whether the services were accepted only because one of them had no replicas. */
+    public static boolean exclude(Service one, Service other) {
+        return one.getExcludedWritersList().contains(Names.of(other))
+                || other.getExcludedWritersList().contains(Names.of(one));
+    }
+
     private static List<Object> role(Service service) {
         ContainerSpec container = service.getSpec().getTask().getContainer();
         return List.of(container.getCommandList(), container.getArgsList(), Set.copyOf(container.getEnvList()));
@@ -105,8 +111,7 @@ public record SecondWriters(
         Optional<Service> second = before.apply(Names.of(other));
         return first.isPresent()
                 && second.isPresent()
-                && !first.get().getExcludedWritersList().contains(Names.of(other))
-                && !second.get().getExcludedWritersList().contains(Names.of(service))
+                && !exclude(first.get(), second.get())
                 && Stream.of(first.get(), second.get())
                         .allMatch(old -> uses(old).map(Use::writing).anyMatch(writing::equals));
     }

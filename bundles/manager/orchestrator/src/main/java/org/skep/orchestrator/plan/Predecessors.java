@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskOrBuilder;
+import org.skep.rules.volume.OldCopies;
 
 /**
  * Selects the task whose anonymous volumes pass to a slot's next task ({@code Task.predecessor_id}). A node cannot
@@ -23,7 +24,7 @@ public final class Predecessors {
         return tasks.stream()
                 .filter(TaskStates::isActive)
                 .findFirst()
-                .or(() -> tasks.stream().reduce((older, newer) -> newer))
+                .or(() -> tasks.stream().max(OldCopies.CURRENT_TASK_LAST))
                 .map(Predecessors::forReplacementOf);
     }
 
@@ -37,7 +38,7 @@ public final class Predecessors {
     /** Returns the IDs of the tasks whose anonymous volumes a task of the slot can still get. */
     public static Set<String> needed(Slot slot) {
         return slot.tasks().stream()
-                .filter(task -> TaskStates.isActive(task) || task.equals(slot.newest()))
+                .filter(task -> TaskStates.isActive(task) || task.equals(slot.newest()) || task.equals(slot.current()))
                 .map(Predecessors::forReplacementOf)
                 .collect(Collectors.toSet());
     }

@@ -232,7 +232,8 @@ public final class ServicePlan {
     /** Stops the slot's tasks and keeps their containers, so that the slot's next task can resume a container. */
     public void stopForResume(Slot slot) {
         slot.tasks().stream()
-                .filter(task -> (TaskStates.isActive(task) || task.equals(slot.newest())) && !task.getResting())
+                .filter(task -> TaskStates.isActive(task) || task.equals(slot.current()))
+                .filter(task -> !task.getResting())
                 .forEach(task -> steps.add(new Step(service, List.of(task), TaskState.SHUTDOWN, true, List.of())));
     }
 

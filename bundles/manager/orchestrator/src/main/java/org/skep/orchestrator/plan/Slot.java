@@ -2,6 +2,7 @@ package org.skep.orchestrator.plan;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.rules.Outdated;
+import org.skep.rules.volume.OldCopies;
 import org.skep.store.View;
 
 /** The tasks of one slot of a service, oldest first, excluding tasks marked for removal. */
@@ -77,6 +79,11 @@ public record Slot(SlotKey key, List<Task> tasks) {
 
     public boolean isRunning() {
         return tasks.stream().anyMatch(task -> TaskStates.isActive(task) && TaskStates.isRunning(task));
+    }
+
+    /** Returns the task that serves the slot, or has served it before a stop. */
+    public Task current() {
+        return Collections.max(tasks, OldCopies.CURRENT_TASK_LAST);
     }
 
     /** Returns whether the slot has an active task, or its last task ended and must not be restarted. */

@@ -22,7 +22,7 @@ public record VolumeDeleter(KeptVolumes volumes) {
     }
 
     public VolumeAnswer perform(OldCopyStep step) throws InterruptedException {
-        return respond(step.hasExpire() ? step.getExpire() : step.getRename(), () -> volumes.perform(step));
+        return respond(step.getExpire() + step.getRename() + step.getKeep(), () -> volumes.perform(step));
     }
 
     private static VolumeAnswer respond(String name, InterruptibleWork.Work<Set<String>> change)

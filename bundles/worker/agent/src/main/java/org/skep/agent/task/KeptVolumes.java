@@ -59,6 +59,13 @@ public record KeptVolumes(TaskAttachments attachments, KeptVolumeStore store, In
     }
 
     public Set<String> perform(OldCopyStep step) throws InterruptedException {
+        if (step.hasKeep()) {
+            store.find(step.getKeep()).map(Entry::toBuilder).ifPresent(entry -> {
+                entry.getVolumeBuilder().clearExpiresAt();
+                store.put(entry.build());
+            });
+            return Set.of();
+        }
         return step.hasExpire() ? expire(step.getExpire()) : rename(step);
     }
 

@@ -27,7 +27,7 @@ import org.skep.protocol.worker.WorkerTask;
 
 /**
  * Passes anonymous volumes from a task to the replica's next task on this node. When no task refers to a volume any more,
- * the volume is deleted if it is empty, and otherwise stays as an old copy. All methods may block.
+ * the volume is deleted if it is empty, and otherwise stays as an old copy. All methods but {@link #onEnded} may block.
  */
 final class ReplicaVolumeTracker {
 
@@ -80,9 +80,9 @@ final class ReplicaVolumeTracker {
             }
             WorkerTask previous = predecessor.record().content();
             AnonymousVolumes own = new AnonymousVolumes(record.content());
-            take(
-                    record,
-                    previous.getAnonymousVolumesCount() > 0 ? own.inheritable(previous) : own.returning(kept.all()));
+            Map<String, ReplicaVolume> inherited = own.returning(kept.all());
+            inherited.putAll(own.inheritable(previous));
+            take(record, inherited);
             record.update(builder -> builder.clearUsedMounts()
                     .addAllUsedMounts(previous.getUsedMountsList())
                     .clearUsedVolumeTargets()
@@ -94,6 +94,29 @@ final class ReplicaVolumeTracker {
         if (otherUsers(record, names(inherited)).stream().allMatch(ReplicaVolumeTracker::isEnding)) {
             record.update(builder -> builder.putAllAnonymousVolumes(inherited));
         }
+    }
+
+    /**
+     * Call this when a task has ended. If the task was to replace a task that keeps running, as an aborted canary was,
+     * the other task's volumes remain the replica's volumes.
+     */
+    void onEnded(TaskRecord record) {
+        record.content().getAnonymousVolumesMap().forEach((target, volume) -> {
+            boolean isDiscarded = kept.all().stream()
+                    .map(Entry::getVolume)
+                    .takeWhile(earlier -> !earlier.getName().equals(volume.getName()))
+                    .filter(earlier ->
+                            earlier.getServiceId().equals(record.task().getServiceId())
+                                    && earlier.getSlot() == record.task().getSlot()
+                                    && earlier.getTarget().equals(target))
+                    .flatMap(this::findHolders)
+                    .anyMatch(holder -> !isEnding(holder.task()));
+            if (isDiscarded && !volume.getRenewed()) {
+                ReplicaVolume renewed = volume.toBuilder().setRenewed(true).build();
+                record.update(builder -> builder.putAnonymousVolumes(target, renewed));
+                kept.put(new AnonymousVolumes(record.content()).toEntry(target, renewed));
+            }
+        });
     }
 
     /** Gives the user the anonymous volumes that the task mounts by name, for example to keep their data. */

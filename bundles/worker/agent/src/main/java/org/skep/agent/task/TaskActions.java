@@ -288,4 +288,9 @@ final class TaskActions {
                 && record.status().getState() != TaskState.REJECTED
                 && record.task().getSpec().hasContainer();
     }
+
+    /** Called on the event loop, before the task's final status is reported. */
+    void onEnded() {
+        replicaVolumes.onEnded(record);
+    }
 }

@@ -461,6 +461,9 @@ public final class TaskManager {
                 .setBootId(record.currentBootId())
                 .build();
         record.setStatus(stamped);
+        if (TaskStateMachine.isTerminal(stamped.getState())) {
+            actions.onEnded();
+        }
         onStatusChange.accept(stamped);
     }
 

@@ -11,7 +11,9 @@ import org.skep.control.status.DeploymentTracker;
 import org.skep.control.support.ControlErrors;
 import org.skep.protocol.Names;
 import org.skep.protocol.Service;
+import org.skep.rules.CheckedUpdates;
 import org.skep.rules.OnDemandJobs;
+import org.skep.rules.SpecsInUse;
 
 /**
  * Stops or starts a stack or a service, and waits for the result.
@@ -49,6 +51,17 @@ public record StopOrStart(
     }
 
     public Outcome stop() throws InterruptedException {
+        // The start would give all replicas the new revision, without its checks.
+        services.stream()
+                .filter(service -> SpecsInUse.keepsOldTasks(service) || CheckedUpdates.isInProgress(service))
+                .findFirst()
+                .ifPresent(service -> {
+                    throw SkepException.state(
+                            "NOT_STOPPABLE",
+                            "cannot stop " + noun + " " + name + ": the update of service " + Names.of(service)
+                                    + " is waiting or paused",
+                            "complete the update, or run \"service rollback " + Names.of(service) + "\" first");
+                });
         List<Service> stopped = new DependencyGraph(services)
                 .dependenciesFirst().reversed().stream().map(changes::stop).toList();
         stopped.stream()

@@ -2,12 +2,11 @@ package org.skep.control.server.volume;
 
 import java.time.InstantSource;
 import java.util.HashSet;
-import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.protocol.AnonymousVolume;
-import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Times;
 import org.skep.protocol.reach.ReachRequest;
@@ -24,16 +23,16 @@ record OldCopyExpiry(VolumeNodes nodes, InstantSource clock) {
     private static final Logger LOG = LoggerFactory.getLogger(OldCopyExpiry.class);
 
     /** The volumes of a job or a pre-start step do not replace the volume of the replica. */
-    private record Series(String serviceId, long slot, String target, boolean renewed) {}
+    private record Series(String serviceId, long slot, String target, boolean renewed) {
+        static Series of(KeptVolume volume) {
+            return new Series(volume.getServiceId(), volume.getSlot(), volume.getTarget(), volume.getRenewed());
+        }
+    }
 
     void run(View view) throws InterruptedException {
         for (Node node : view.nodes().all()) {
-            try {
-                if (VolumeNodes.isReady(node) && node.getDescription().getKeptVolumesCount() > 0) {
-                    run(view, node);
-                }
-            } catch (SkepException e) {
-                LOG.debug("cannot delete the expired copies on {}: {}", Names.of(node), e.getMessage());
+            if (VolumeNodes.isReady(node) && node.getDescription().getKeptVolumesCount() > 0) {
+                run(view, node);
             }
         }
     }
@@ -44,23 +43,30 @@ record OldCopyExpiry(VolumeNodes nodes, InstantSource clock) {
                 .flatMap(task -> task.getStatus().getAnonymousVolumesList().stream())
                 .map(AnonymousVolume::getName)
                 .collect(Collectors.toSet());
-        List<KeptVolume> expiring = new OldCopies(view)
+        Map<String, OldCopy.Reason> expiring = new OldCopies(view)
                 .kept(node)
                 .filter(OldCopies::expires)
-                .map(OldCopy::getVolume)
-                .toList();
+                .collect(Collectors.toMap(copy -> copy.getVolume().getName(), OldCopy::getReason));
         Set<Series> seen = new HashSet<>();
-        for (KeptVolume volume : expiring.reversed()) {
-            if (!inHistory.contains(volume.getName())
-                    && !seen.add(new Series(
-                            volume.getServiceId(), volume.getSlot(), volume.getTarget(), volume.getRenewed()))) {
-                nodes.delete(node, volume.getName(), /* external= */ true);
-            } else if (!volume.hasExpiresAt()
-                    || Times.instant(volume.getExpiresAt()).isBefore(clock.instant())) {
-                nodes.change(
-                        node,
-                        ReachRequest.newBuilder()
-                                .setOldCopy(OldCopyStep.newBuilder().setExpire(volume.getName())));
+        for (KeptVolume volume : node.getDescription().getKeptVolumesList().reversed()) {
+            String name = volume.getName();
+            ReachRequest.Builder request = ReachRequest.newBuilder();
+            try {
+                if (expiring.get(name) == OldCopy.Reason.RENEWED
+                        && !inHistory.contains(name)
+                        && !seen.add(Series.of(volume))) {
+                    nodes.delete(node, name, /* external= */ true);
+                } else if (!expiring.containsKey(name) && volume.hasExpiresAt()) {
+                    nodes.change(
+                            node, request.setOldCopy(OldCopyStep.newBuilder().setKeep(name)));
+                } else if (expiring.containsKey(name)
+                        && Times.instant(volume.getExpiresAt()).isBefore(clock.instant())) {
+                    // A volume without a time gets its time.
+                    nodes.change(
+                            node, request.setOldCopy(OldCopyStep.newBuilder().setExpire(name)));
+                }
+            } catch (SkepException e) {
+                LOG.debug("cannot expire volume {}: {}", name, e.getMessage());
             }
         }
     }
