@@ -43,7 +43,9 @@ class StoredFieldsTest {
     void releasedFieldsKeepTheirNamesNumbersAndTypes() {
         assertThat(released.stream().skip(1).filter(field -> !fields.containsKey(field)))
                 .as("removed fields, which StateMigration converts, or which the previous release does not read")
-                .containsExactly("docker.swarmkit.v1.NodeDescription.heeds_host 10002 BOOL");
+                .containsExactly(
+                        "docker.swarmkit.v1.NodeDescription.heeds_host 10002 BOOL",
+                        "skep.v1.HostPath.unrelated_parents 4 STRING[]");
     }
 
     @Test

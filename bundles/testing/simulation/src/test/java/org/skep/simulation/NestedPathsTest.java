@@ -346,22 +346,21 @@ class NestedPathsTest extends StackFixture {
     }
 
     @Test
-    void removedWriterOfAParentBindsOnlyTheSubdirectoriesThatHaveFiles() {
+    void subdirectoriesJoinTheRecordOfARemovedWriterUntilACommandEndsThatRecord() {
         start(db("db", mount("/srv/all")));
-        first.write("/srv/all", first.open("/srv/all").with("files"));
-        first.write("/srv/all/kept", first.open("/srv/all/kept").with("rows"));
         run("service rm app_db");
-        first.open("/srv/all/other");
-        second.write("/srv/all/other", second.open("/srv/all/other").with("rows"));
-
-        deploy(db("other", mount("/srv/all/other"))
-                + db("logs", mount("/srv/all/logs") + ", deploy: {replicas: 3}")
-                + db("kept", mount("/srv/all/kept") + ", deploy: {replicas: 2}"));
+        String kept = db("kept", mount("/srv/all/kept") + ", deploy: {replicas: 2}");
+        deploy(kept);
         world.time.advance(20);
 
-        assertThat(hostsOf("other")).containsExactly("host2");
-        assertThat(hostsOf("logs")).containsExactlyInAnyOrder("host1", "host2", "host3");
         assertThat(hostsOf("kept")).containsExactly("host1", "host1");
         assertThat(row("kept").getRemedy()).contains("shares files with /srv/all");
+
+        run("service rm app_kept");
+        run("volume update /srv/all --start-empty");
+        deploy(db("logs", mount("/srv/all/logs") + ", deploy: {replicas: 3}"));
+        world.time.advance(20);
+
+        assertThat(hostsOf("logs")).containsExactlyInAnyOrder("host1", "host2", "host3");
     }
 }

@@ -12,8 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.protocol.HostPaths;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
+import org.skep.protocol.former.FormerHostPath;
 import org.skep.protocol.former.FormerNode;
 import org.skep.protocol.former.FormerService;
 import org.skep.protocol.volume.RelocatePolicy;
@@ -168,6 +170,33 @@ class StateMigrationTest extends StackFixture {
 
         assertThat(world.view().volumes().named("app_data").orElseThrow().getSingleNode())
                 .isEqualTo(level < 5);
+    }
+
+    @Test
+    void readersBelowAnUnrelatedParentKeepTheirNodes() {
+        world.hosts.forEach(host -> host.open("/srv/all/site"));
+        String site = db("site", "volumes: ['/srv/all/site:/files:ro'], deploy: {replicas: 3}");
+        deploy(site);
+        world.time.advance(10);
+        deploy(site + db("db", "volumes: ['/srv/all:/files']"));
+        world.time.advance(10);
+        run("service rm app_db");
+
+        resumeAtLevel(5, tx -> {
+            Volume record = tx.volumes().get(HostPaths.id("/srv/all/site")).orElseThrow();
+            Message former =
+                    FormerHostPath.newBuilder().addUnrelatedParents("/srv/all").build();
+            tx.update(record.toBuilder()
+                    .setField(Volume.getDescriptor().findFieldByName("host_path"), with(record.getHostPath(), former))
+                    .build());
+        });
+        world.manager.store.write(StateMigration::complete);
+        run("service update --force app_site");
+
+        assertThat(hostsOf("site")).containsExactlyInAnyOrder("host1", "host2", "host3");
+        assertThat(world.view().volumes().all())
+                .allMatch(record ->
+                        record.getHostPath().getUnknownFields().asMap().isEmpty());
     }
 
     private List<Container> working() {

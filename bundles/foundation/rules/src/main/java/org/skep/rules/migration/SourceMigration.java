@@ -64,7 +64,7 @@ final class SourceMigration {
         return new Directory(node.getId().isEmpty() ? "removed-" + hostname : node.getId(), hostname, path);
     }
 
-    private static <T> T parse(Parser<T> parser, Message object) {
+    static <T> T parse(Parser<T> parser, Message object) {
         try {
             return parser.parseFrom(object.toByteString());
         } catch (InvalidProtocolBufferException e) {

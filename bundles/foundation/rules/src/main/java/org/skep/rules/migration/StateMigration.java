@@ -1,6 +1,7 @@
 package org.skep.rules.migration;
 
 import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
@@ -49,6 +50,7 @@ public final class StateMigration {
         if (isDue(tx)) {
             List.copyOf(tx.services().all()).forEach(service -> removeDuplicatePrograms(tx, service));
             new StatusMigration(tx).run();
+            new NestedPathMigration(tx).run();
         }
     }
 
@@ -66,6 +68,14 @@ public final class StateMigration {
                         .setUnknownFields(object.getUnknownFields().toBuilder()
                                 .clearField(FORMER_FIELD)
                                 .build())
+                        .build()));
+        tx.volumes().all().stream()
+                .filter(record ->
+                        !record.getHostPath().getUnknownFields().asMap().isEmpty())
+                .toList()
+                .forEach(record -> tx.update(record.toBuilder()
+                        .setHostPath(
+                                record.getHostPath().toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance()))
                         .build()));
     }
 

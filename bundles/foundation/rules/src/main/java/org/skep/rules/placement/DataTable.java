@@ -18,7 +18,6 @@ import org.skep.protocol.LogPosition;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
-import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
@@ -40,7 +39,6 @@ import org.skep.rules.volume.GroupCache.Group;
 import org.skep.rules.volume.ImageVolumeRecords;
 import org.skep.rules.volume.MountKind;
 import org.skep.rules.volume.NestedPaths;
-import org.skep.rules.volume.RecoveryAdvice;
 import org.skep.rules.volume.Source;
 import org.skep.rules.volume.SourceGroup;
 import org.skep.rules.volume.SourceRecords;
@@ -64,18 +62,19 @@ public final class DataTable {
     private final Transaction draft;
     private final MountSearch search;
     private final GroupCache groups;
+    private final DataWaits waits;
 
     // Each result takes time in proportion to the group, and is the same for all members.
     private final Map<Group, List<Node>> permittedNodes = new HashMap<>();
     private final Map<GroupNodes, Optional<String>> firstUsableNodes = new HashMap<>();
     private final Map<GroupMove, Boolean> movable = new HashMap<>();
-    private final Map<String, Boolean> hasSeveralRecords = new HashMap<>();
 
     private DataTable(View view, Transaction draft, MountSearch search) {
         this.stored = view;
         this.draft = draft;
         this.search = search;
         this.groups = new GroupCache(draft);
+        this.waits = new DataWaits(draft);
     }
 
     /**
@@ -262,10 +261,6 @@ public final class DataTable {
                 new GroupNodes(group, nodes), _ -> usable(group.members, nodes).findFirst());
     }
 
-    private boolean hasSeveralRecords(Volume volume) {
-        return hasSeveralRecords.computeIfAbsent(volume.getId(), _ -> new SourceGroup(draft).hasSeveralRecords(volume));
-    }
-
     /** Returns the IDs of the nodes that have the paths of all the tasks. */
     private Stream<String> usable(List<Task> tasks, List<Node> nodes) {
         List<String> ids = nodes.stream().map(Node::getId).toList();
@@ -285,32 +280,22 @@ public final class DataTable {
                     .filter(any -> draft.nodes().all().stream()
                             .noneMatch(node -> Outdated.meetsConstraints(node, task.getSpec())));
         }
-        VolumeLocation location = recorded.locations().get(0);
-        RecoveryAdvice advice = new RecoveryAdvice(
-                recorded.volume(),
-                hasSeveralRecords(recorded.volume())
-                        ? new SourceGroup(draft).serviceFlag(task, recorded.volume())
-                        : "");
-        SourceCheck check = new SourceCheck(draft, search, task);
-        Optional<Node> dataNode = draft.nodes()
-                .get(location.getNodeId())
-                .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN);
-        if (dataNode.isEmpty()) {
-            return Optional.of("the task waits for node " + VolumeLocations.nodeName(location) + "; " + advice.all());
-        }
+        return waits.find(task, recorded).or(() -> findMissingData(task, recorded));
+    }
+
+    /** The scheduler does not search for a volume on one node, because the node checks the volume at the start. */
+    private Optional<String> findMissingData(Task task, DataNode.Recorded recorded) {
+        VolumeLocation location = recorded.locations().getFirst();
         if (location.hasDirectory()
                 && VolumeLocations.isTracked(recorded.volume())
                 && search.state(Names.of(recorded.volume()), location.getNodeId()) == HostPathState.PATH_MISSING) {
-            return Optional.of(
-                    "the volume was deleted on node " + VolumeLocations.nodeName(location) + "; " + advice.all());
+            return Optional.of("the volume was deleted on node " + VolumeLocations.nodeName(location) + "; "
+                    + waits.advice(task, recorded.volume()).all());
         }
-        return dataNode.filter(node -> !Outdated.meetsConstraints(node, task.getSpec()))
-                .map(node -> "the constraints exclude node " + Names.of(node) + ", which has the data; "
-                        + advice.move().map(move -> move + "; ").orElse("") + advice.startEmpty())
-                .or(() -> Optional.of(check.findProblems(List.of(location.getNodeId()))
-                                .values())
-                        .filter(problems -> !problems.isEmpty())
-                        .map(check::explain));
+        SourceCheck check = new SourceCheck(draft, search, task);
+        return Optional.of(check.findProblems(List.of(location.getNodeId())).values())
+                .filter(problems -> !problems.isEmpty())
+                .map(check::explain);
     }
 
     private DataRow row(Task task, Mount mount, TaskResult result) {
@@ -330,7 +315,7 @@ public final class DataTable {
                 .setSource(source.map(Source::name).orElse(mount.getSource()))
                 .setShared(kind == MountKind.SHARED)
                 .setSeparate(kind == MountKind.PER_NODE
-                        || isRequired && hasSeveralRecords(source.get().volume()))
+                        || isRequired && waits.hasSeveralRecords(source.get().volume()))
                 .addAllNodes(kind == MountKind.SHARED ? List.of() : nodes(task, source));
         if (isRequired && result.drain() == Result.MOVES) {
             row.setDrain(Result.MOVES);

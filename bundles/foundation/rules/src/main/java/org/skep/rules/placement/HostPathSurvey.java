@@ -22,7 +22,6 @@ import org.skep.protocol.volume.VolumeLocation;
 import org.skep.rules.NodeRules;
 import org.skep.rules.Outdated;
 import org.skep.rules.volume.MountKind;
-import org.skep.rules.volume.NestedPaths;
 import org.skep.rules.volume.Source;
 import org.skep.rules.volume.SourceRecords;
 import org.skep.rules.volume.Sources;
@@ -116,9 +115,6 @@ public record HostPathSurvey(View view, MountSearch search) {
                             .noneMatch(
                                     node -> search.state(source.name(), node.getId()) == HostPathState.PATH_PRESENT));
         }
-        if (isNew && VolumeLocations.records(record.build()).isEmpty()) {
-            record.getHostPathBuilder().clearUnrelatedParents().addAllUnrelatedParents(unrelatedParents(source.name()));
-        }
         source.volume().getHostPath().getUsesMap().keySet().stream()
                 .filter(id -> view.services().get(id).isEmpty())
                 .forEach(record.getHostPathBuilder()::removeUses);
@@ -137,23 +133,6 @@ public record HostPathSurvey(View view, MountSearch search) {
                 .filter(node -> wouldCreate && MountSearch.canRespond(node) && NodeRules.isHealthy(node))
                 .filter(node -> search.state(source.name(), node.getId()) == HostPathState.PATH_UNKNOWN)
                 .findFirst();
-    }
-
-    /** A removed service that wrote to a parent has left nothing to protect in a subdirectory without files. */
-    private List<String> unrelatedParents(String path) {
-        return new NestedPaths(view)
-                .writtenRecords(HostPaths.newRecord(path)).stream()
-                        .filter(parent -> path.startsWith(Names.of(parent) + "/") && isUnused(parent))
-                        .filter(parent -> VolumeLocations.records(parent).stream()
-                                .allMatch(location -> {
-                                    HostPathState state = search.state(path, location.getNodeId());
-                                    return (state == HostPathState.PATH_MISSING || state == HostPathState.PATH_EMPTY)
-                                            && !HostPaths.isUnmounted(
-                                                    location.getDirectory(),
-                                                    search.directory(path, location.getNodeId()));
-                                }))
-                        .map(Names::of)
-                        .toList();
     }
 
     private boolean isUnused(Volume record) {

@@ -60,11 +60,7 @@ public record SourceCheck(View view, MountSearch search, Task task) {
     /** Returns the parents and subdirectories with data on the node. The task needs their disks too. */
     private static List<Volume> nestedOn(View view, Task task, Source source, String nodeId) {
         Volume volume = source.volume();
-        boolean isGivenUp = volume.getStartsEmptyList().contains(Sources.serviceName(task))
-                || VolumeLocations.find(volume, nodeId)
-                        .filter(own -> own.getState() == VolumeLocation.State.OUTDATED)
-                        .isPresent();
-        return source.isRequired() && !isGivenUp
+        return source.isRequired() && !volume.getStartsEmptyList().contains(Sources.serviceName(task))
                 ? new NestedPaths(view)
                         .writtenRecords(volume).stream()
                                 .filter(nested -> VolumeLocations.inUseOn(nested, nodeId)

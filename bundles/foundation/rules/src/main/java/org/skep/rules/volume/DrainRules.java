@@ -25,6 +25,7 @@ import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.rules.DisabledPlugins;
 import org.skep.rules.SlotHealthRules;
+import org.skep.store.TableIndex;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 
@@ -34,6 +35,11 @@ import org.skep.store.View;
  * until the orchestrator moves it. Only a forced drain stops such tasks.
  */
 public record DrainRules(View view) {
+    /** By the names of a task's anonymous volumes, and of the volumes whose directories these volumes cover. */
+    private static final TableIndex<Task> BY_ANONYMOUS =
+            TableIndex.of(task -> task.getStatus().getAnonymousVolumesList().stream()
+                    .flatMap(volume ->
+                            Stream.concat(Stream.of(volume.getName()), volume.getCoveredVolumesList().stream())));
 
     /** Returns whether a drain of the node moves the data that the task needs. */
     public boolean movesData(Task task, String nodeId) {
@@ -123,8 +129,9 @@ public record DrainRules(View view) {
     public Optional<String> findDataOutside(Volume volume, String nodeId, Predicate<String> hasFiles) {
         Set<String> withFiles =
                 anonymousVolumes(volume, nodeId).filter(hasFiles).collect(Collectors.toSet());
-        Stream<String> kept = view.tasks().onNode(nodeId).stream()
-                .filter(task -> task.getDesiredState() != TaskState.REMOVE)
+        Stream<String> kept = Stream.concat(Stream.of(Names.of(volume)), withFiles.stream())
+                .flatMap(view.tasks().by(BY_ANONYMOUS)::get)
+                .filter(task -> task.getNodeId().equals(nodeId) && task.getDesiredState() != TaskState.REMOVE)
                 .flatMap(task -> task.getStatus().getAnonymousVolumesList().stream()
                         .filter(anonymous -> withFiles.contains(anonymous.getName())
                                 || !anonymous.getRenewed()

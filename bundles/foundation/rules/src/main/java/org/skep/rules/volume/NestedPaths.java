@@ -40,15 +40,9 @@ public record NestedPaths(View view) {
         return nestedKeys(record).flatMap(view.volumes().by(RECORDS)::get);
     }
 
-    /** Returns the records that apply to the path. */
+    /** Returns the records that a path without its own record joins. */
     public List<Volume> writtenRecords(Volume record) {
-        return records(record)
-                .filter(NestedPaths::isWritten)
-                .filter(other -> !record.getHostPath().getUnrelatedParentsList().contains(Names.of(other))
-                        || new VolumeUse(view)
-                                .users(other)
-                                .anyMatch(user -> !user.mount().getReadonly()))
-                .toList();
+        return records(record).filter(NestedPaths::isWritten).toList();
     }
 
     /** Returns whether the host path has data that a service has written, and has required on one node. */
@@ -71,17 +65,12 @@ public record NestedPaths(View view) {
         return paths.isEmpty() ? "" : " (which shares files with " + String.join(", ", paths) + ")";
     }
 
-    /** Returns the locations of these records, except on the nodes whose data of the path the operator has given up. */
-    public List<VolumeLocation> locations(Volume record) {
-        List<VolumeLocation> all = writtenRecords(record).stream()
+    /** Returns the locations of these records, except on the nodes that a command has taken one of the paths off. */
+    List<VolumeLocation> locations(Volume record) {
+        return writtenRecords(record).stream()
                 .flatMap(other -> singleLocations(other).stream())
-                .filter(location -> VolumeLocations.find(record, location.getNodeId())
-                        .filter(own -> own.getState() == VolumeLocation.State.OUTDATED)
-                        .isEmpty())
+                .filter(location -> !location.getUnconfirmed())
                 .toList();
-        return all.stream().allMatch(VolumeLocation::getUnconfirmed)
-                ? all
-                : all.stream().filter(location -> !location.getUnconfirmed()).toList();
     }
 
     /** Leaves out the copies of a source that is separate on each node. */

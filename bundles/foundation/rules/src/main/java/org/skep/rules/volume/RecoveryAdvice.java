@@ -113,6 +113,11 @@ public record RecoveryAdvice(Volume volume, String serviceFlag) {
                         .filter(any -> VolumeLocations.isTracked(volume));
     }
 
+    /** Returns how a task can start although the node with its data does not take the task. */
+    public String leaveNode() {
+        return move().map(move -> "to move the data, " + move + "; ").orElse("") + startEmpty();
+    }
+
     private String name() {
         return ShellWords.quote(Names.of(volume));
     }

@@ -69,25 +69,18 @@ public record Sources(View view) {
     }
 
     private MountKind classifyPath(Task task, Mount mount, Volume record) {
-        boolean onlyReads = mount.getReadonly() && !hasWriter(record) && !hasRemovedWriter(task, record);
-        boolean followsWriter = onlyReads
-                && !isGlobal(task)
-                && Optional.ofNullable(record.getHostPath().getUsesMap().get(task.getServiceId()))
-                        .map(HostPathUse::getFollowsNestedWriters)
-                        .orElse(true)
-                && (!new NestedPaths(view).writtenRecords(record).isEmpty()
-                        || new NestedPaths(view)
-                                .users(record)
-                                .anyMatch(user -> !user.mount().getReadonly() && isRequired(user)));
-        if (onlyReads && !followsWriter) {
+        if (mount.getReadonly()
+                && !hasWriter(record)
+                && !hasRemovedWriter(task, record)
+                && !followsNestedWriter(task, record)) {
             return MountKind.NO_DATA;
         }
-        if (storage(task, record) != HostPathUse.Storage.LOCAL) {
-            return MountKind.SHARED;
-        }
-        return followsWriter && !mayStartEmpty(task, record) && !hasSlots(task, record)
-                ? MountKind.ON_NODE
-                : localKind(task, mount, record);
+        return storage(task, record) == HostPathUse.Storage.LOCAL ? localKind(task, mount, record) : MountKind.SHARED;
+    }
+
+    private boolean followsNestedWriter(Task task, Volume record) {
+        HostPathUse use = record.getHostPath().getUsesMap().get(task.getServiceId());
+        return !isGlobal(task) && (use == null || use.getFollowsNestedWriters()) && hasNestedWriter(task, record);
     }
 
     /** A service that has made its mount read-only no longer counts, although its next task has yet to start. */
@@ -139,17 +132,24 @@ public record Sources(View view) {
         if (isGlobal(task) || !VolumeUse.isStable(mount)) {
             return MountKind.PER_NODE;
         }
-        VolumeUse use = new VolumeUse(view);
-        boolean isSeparate = !use.isSingleSlot(task, mount)
-                && (mayStartEmpty(task, volume)
-                        || hasSlots(task, volume)
-                        || !volume.getSingleNode()
-                                && !hasNestedWriter(task, volume)
-                                && use.users(volume)
-                                        .map(VolumeUse.User::task)
-                                        .allMatch(other -> isGlobal(other)
-                                                || other.getServiceId().equals(task.getServiceId())));
-        return isSeparate ? MountKind.PER_NODE : MountKind.ON_NODE;
+        if (new VolumeUse(view).isSingleSlot(task, mount)) {
+            return MountKind.ON_NODE;
+        }
+        if (mayStartEmpty(task, volume) || hasSlots(task, volume)) {
+            return MountKind.PER_NODE;
+        }
+        return volume.getSingleNode() ? MountKind.ON_NODE : firstKind(task, volume);
+    }
+
+    /** Only the first assignment depends on other services. {@link SourceRecords} stores the result. */
+    private MountKind firstKind(Task task, Volume volume) {
+        boolean isShared = hasNestedWriter(task, volume)
+                || new VolumeUse(view)
+                        .users(volume)
+                        .map(VolumeUse.User::task)
+                        .anyMatch(other ->
+                                !isGlobal(other) && !other.getServiceId().equals(task.getServiceId()));
+        return isShared ? MountKind.ON_NODE : MountKind.PER_NODE;
     }
 
     /** Returns whether the task's service has started with separate data on each node. */

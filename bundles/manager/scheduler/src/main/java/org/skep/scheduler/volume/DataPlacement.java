@@ -16,8 +16,8 @@ import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.volume.VolumeLocation;
 import org.skep.rules.Outdated;
+import org.skep.rules.placement.DataWaits;
 import org.skep.rules.placement.HostPathSurvey;
 import org.skep.rules.placement.MountSearch;
 import org.skep.rules.placement.NodeFilter;
@@ -64,6 +64,7 @@ public final class DataPlacement {
     public record Assignment(Task task, RecordEdits edits) {}
 
     private final Transaction draft;
+    private final DataWaits waits;
     private final NodeIndex index;
     private final RecentFailures failures;
     private final MountSearches searches;
@@ -78,6 +79,7 @@ public final class DataPlacement {
             MountSearches searches,
             Consumer<RecordEdits> surveys) {
         this.draft = Drafts.of(view);
+        this.waits = new DataWaits(draft);
         this.index = index;
         this.failures = failures;
         this.searches = searches;
@@ -196,17 +198,19 @@ public final class DataPlacement {
 
     private Decision placeWithData(SlotHistory slot, TaskRequirements requirements, DataNode.Recorded recorded) {
         Task task = slot.task();
+        String nodeId = recorded.locations().getFirst().getNodeId();
+        Optional<String> wait = waits.find(task, recorded);
+        if (wait.isPresent()) {
+            return new Blocked(wait.get(), nodeId);
+        }
         List<PlacementNode> nodes = recorded.locations().stream()
                 .flatMap(location -> index.get(location.getNodeId()).stream())
                 .filter(node -> task.getNodeId().isEmpty() || task.getNodeId().equals(node.nodeId()))
                 .filter(node ->
                         slot.fits(node, requirements) || startsOnDrainedNode(slot, recorded, node, requirements))
                 .toList();
-        VolumeLocation location = recorded.locations().get(0);
         return nodes.isEmpty()
-                ? new Blocked(
-                        new WaitReasons(draft, index).unavailableData(task, recorded.volume(), location, requirements),
-                        location.getNodeId())
+                ? new Blocked(new WaitReasons(waits, index).unavailableData(task, recorded, requirements), nodeId)
                 : check(task, nodes, List.of(), (usable, search) -> usable);
     }
 

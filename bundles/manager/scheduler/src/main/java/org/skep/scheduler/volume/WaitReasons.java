@@ -11,19 +11,17 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.rules.NodeRules;
+import org.skep.rules.placement.DataWaits;
 import org.skep.rules.placement.FilterRejections;
 import org.skep.rules.placement.PlacementNode;
 import org.skep.rules.placement.TaskRequirements;
+import org.skep.rules.volume.DataNode;
 import org.skep.rules.volume.DrainRules;
-import org.skep.rules.volume.NestedPaths;
-import org.skep.rules.volume.RecoveryAdvice;
 import org.skep.rules.volume.Source;
-import org.skep.rules.volume.SourceGroup;
 import org.skep.scheduler.index.NodeIndex;
-import org.skep.store.View;
 
 /** The messages of tasks that wait for their data, with the safest remedy first. */
-record WaitReasons(View view, NodeIndex index) {
+record WaitReasons(DataWaits waits, NodeIndex index) {
     static String silentNode(Source source, Node node) {
         return "node " + Names.of(node) + " has not reported whether it has the source of " + source
                 + "; check that file system, or exclude the node with a constraint";
@@ -42,21 +40,16 @@ record WaitReasons(View view, NodeIndex index) {
                 + ", and can run the task";
     }
 
-    String unavailableData(Task task, Volume volume, VolumeLocation location, TaskRequirements requirements) {
-        String where = "the data of " + VolumeLocations.describe(volume) + new NestedPaths(view).describe(volume)
-                + " is on node " + VolumeLocations.nodeName(location);
-        RecoveryAdvice advice = new RecoveryAdvice(volume, new SourceGroup(view).serviceFlag(task, volume));
-        String otherNode =
-                (volume.hasHostPath() ? "if another node has the data" : "if the host has joined as a new node")
-                        + ", use " + advice.useNode() + "; ";
-        Optional<PlacementNode> info = index.get(location.getNodeId()).filter(PlacementNode::isKnown);
+    /** Explains why a node that {@link DataWaits} accepts cannot take the task at present. */
+    String unavailableData(Task task, DataNode.Recorded data, TaskRequirements requirements) {
+        Volume volume = data.volume();
+        String where = waits.where(data);
+        Optional<PlacementNode> info = index.get(data.locations().getFirst().getNodeId())
+                .filter(node -> node.isKnown() && node.node().getStatus().getState() == NodeStatus.State.READY);
         if (info.isEmpty()) {
-            return where + ", which was removed; if the host still exists, join it again; " + otherNode + advice.all();
+            return where + ", which is not connected to the leader";
         }
         Node node = info.get().node();
-        if (node.getStatus().getState() != NodeStatus.State.READY) {
-            return where + ", which is down; the task starts when the host returns; " + otherNode + advice.all();
-        }
         if (VolumeLocations.isMoving(volume)) {
             return where + ", and is being moved";
         }
@@ -79,6 +72,6 @@ record WaitReasons(View view, NodeIndex index) {
                 ? ""
                 : "to use the node, run \"node update --availability active " + Names.of(node) + "\"; ";
         return where + ", which " + obstacle + failure + "; " + activate
-                + advice.move().map(move -> "to move the data, " + move + "; ").orElse("") + advice.startEmpty();
+                + waits.advice(task, volume).leaveNode();
     }
 }

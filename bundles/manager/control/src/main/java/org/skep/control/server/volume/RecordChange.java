@@ -14,7 +14,6 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.Slots;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.rules.volume.NestedPaths;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeLease;
 import org.skep.rules.volume.VolumeUse;
@@ -44,19 +43,6 @@ record RecordChange(View view, Optional<Service> service) {
                         .map(TaskNames::of)
                         .toList());
         Volume changed = leave(volume);
-        if (service.isEmpty() && VolumeLocations.records(volume).isEmpty()) {
-            // The records of a parent or a subdirectory have applied so far.
-            for (VolumeLocation nested : new NestedPaths(view).locations(volume)) {
-                changed = VolumeLocations.with(
-                        changed,
-                        VolumeLocation.newBuilder()
-                                .setNodeId(nested.getNodeId())
-                                .setHostname(nested.getHostname())
-                                .setHostId(nested.getHostId())
-                                .setState(VolumeLocation.State.OUTDATED)
-                                .build());
-            }
-        }
         for (Task task : running) {
             Optional<VolumeLocation> copy = VolumeLocations.inUseOn(volume, task.getNodeId())
                     .filter(location -> location.getPerNode()
@@ -68,10 +54,14 @@ record RecordChange(View view, Optional<Service> service) {
         // The task must not wait for a search either.
         Volume.Builder result =
                 resetSurveys(changed, /* mayCreate= */ true).setSearched(true).clearPendingRestore();
-        service.map(Names::of)
-                .filter(name ->
-                        running.isEmpty() && !result.getStartsEmptyList().contains(name))
-                .ifPresent(result::addStartsEmpty);
+        // A path without its own record would otherwise join a parent or a subdirectory again.
+        boolean isForEach = service.isPresent()
+                || volume.hasHostPath() && VolumeLocations.records(volume).isEmpty();
+        selectedServices(volume)
+                .filter(name -> isForEach
+                        && running.isEmpty()
+                        && !result.getStartsEmptyList().contains(name))
+                .forEach(result::addStartsEmpty);
         return result.build();
     }
 
@@ -81,12 +71,7 @@ record RecordChange(View view, Optional<Service> service) {
         Optional<VolumeLocation> earlier = VolumeLocations.inUseOn(volume, chosen.getNodeId());
         earlier.filter(any -> service.isPresent())
                 .ifPresent(shared -> location.putAllServices(shared.getServicesMap()));
-        List<String> names = new VolumeUse(view)
-                .users(volume)
-                .map(VolumeUse.User::task)
-                .filter(task -> isSelected(task) && !new Sources(view).isGlobal(task))
-                .map(Sources::serviceName)
-                .toList();
+        List<String> names = selectedServices(volume).toList();
         names.forEach(name -> location.putServices(name, Slots.getDefaultInstance()));
         return resetSurveys(VolumeLocations.with(leave(volume), location.build()), /* mayCreate= */ false)
                 .setSingleNode(true)
@@ -152,6 +137,14 @@ record RecordChange(View view, Optional<Service> service) {
     private Stream<Task> tasks(Volume volume) {
         return new VolumeUse(view)
                 .liveTasks(volume).stream().filter(task -> VolumeUse.isActive(task) && isSelected(task));
+    }
+
+    private Stream<String> selectedServices(Volume volume) {
+        return new VolumeUse(view)
+                .users(volume)
+                .map(VolumeUse.User::task)
+                .filter(task -> isSelected(task) && !new Sources(view).isGlobal(task))
+                .map(Sources::serviceName);
     }
 
     private boolean isSelected(Task task) {
