@@ -7,9 +7,12 @@ import static org.skep.api.testing.Requirement.RSYNC;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.skep.api.testing.Requires;
+import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.DatabaseService;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
@@ -64,6 +67,43 @@ abstract class DataGuaranteeCases extends PostgresCases {
         swarm.skep("stack rm erp");
         tryDeploy("store", databaseOn("db", "data"), fixedName).expectSuccess();
         awaitRow("store_db");
+    }
+
+    @Test
+    void fileCannotOmitTheVolumeOfADatabase() throws IOException {
+        tryDeploy("crm", databaseOn("db", "data"), DATA).expectSuccess();
+        insertRow("crm_db");
+
+        assertThat(tryDeploy("crm", database("db", ""), DATA).expect(1).err())
+                .contains("from volume crm_data to a new anonymous volume");
+    }
+
+    @Test
+    void dockerClientRunsOnlyTheCopiesThatOneFileDeclares() throws IOException {
+        String service = "{" + IDLE + ", volumes: ['data:/data']}";
+        dockerDeploy("one: " + service + ", two: " + service).expectSuccess();
+        awaitOutput("stack services --format {{.Replicas}} twins", "1/1\n1/1");
+
+        assertThat(dockerDeploy("renamed: " + service).expect(1).err()).contains("second copy");
+
+        dockerDeploy("changed: " + service.replace("9999", "9998")).expectSuccess();
+        awaitOutput("service explain twins_changed", "the tasks wait unless one deploy declares both services");
+    }
+
+    private Result dockerDeploy(String services) throws IOException {
+        Path file = Files.writeString(
+                manager.home().resolve("twins.yaml"), "{services: {" + services + "}, volumes: {" + DATA + "}}");
+        return manager.run(
+                "docker",
+                "--host",
+                "unix://" + manager.state().resolve("docker.sock"),
+                "stack",
+                "deploy",
+                "--resolve-image",
+                "never",
+                "-c",
+                file.toString(),
+                "twins");
     }
 
     /** The machine has one version of PostgreSQL, which stands for both versions. */

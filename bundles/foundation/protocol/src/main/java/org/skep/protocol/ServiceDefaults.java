@@ -67,4 +67,22 @@ public final class ServiceDefaults {
         return spec.getStopped()
                 || spec.getReplicated().getResting() && spec.getReplicated().getReplicas() == 0;
     }
+
+    /** Returns the specification that a stopped service had before the stop. */
+    public static ServiceSpec withoutStop(ServiceSpec spec, long replicasBeforeStop) {
+        ServiceSpec.Builder started = spec.toBuilder().clearStopped();
+        if (spec.hasReplicated() && isStopped(spec) && replicasBeforeStop > 0) {
+            started.getReplicatedBuilder().setReplicas(replicasBeforeStop).clearResting();
+        }
+        return started.build();
+    }
+
+    /** Returns whether a change is only a stop or a start. */
+    public static boolean onlyStopsOrStarts(Service before, ServiceSpec next) {
+        long replicas = isStopped(before.getSpec())
+                ? before.getReplicasBeforeStop()
+                : before.getSpec().getReplicated().getReplicas();
+        return isStopped(before.getSpec()) != isStopped(next)
+                && withoutStop(before.getSpec(), replicas).equals(withoutStop(next, replicas));
+    }
 }

@@ -4,7 +4,6 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -49,6 +48,7 @@ import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.rules.Revisions;
 import org.skep.rules.SpecsInUse;
+import org.skep.rules.placement.DataGuard;
 import org.skep.rules.placement.DataGuard.Consent;
 import org.skep.rules.volume.SecondWriters;
 import org.skep.rules.warning.ServiceWarnings;
@@ -163,13 +163,13 @@ public final class StackOperations implements ControlMethods {
         return "the change will be refused: " + error.line();
     }
 
-    private static Consent consent(StackSpec files, boolean isDeploy, Consumer<SkepException> onRefusal) {
+    private static Consent consent(StackSpec files, DataGuard.Change change, Consumer<SkepException> onRefusal) {
         Set<String> declared = new HashSet<>(files.getOtherDeclaredServicesList());
         files.getServicesList()
                 .forEach(service -> declared.add(service.getAnnotations().getName()));
         return new Consent(
-                Optional.of((one, other) -> declared.contains(one) && declared.contains(other)),
-                isDeploy,
+                change,
+                (one, other) -> declared.contains(one) && declared.contains(other),
                 files.getStartEmpty(),
                 onRefusal);
     }
@@ -205,7 +205,7 @@ public final class StackOperations implements ControlMethods {
                 .map(service -> extensions.withTaskPorts(store, service))
                 .toList();
 
-        return DryRunAbort.update(store, dryRun, consent(spec, /* isDeploy= */ true, onRefusal), tx -> {
+        return DryRunAbort.update(store, dryRun, consent(spec, DataGuard.Change.DEPLOY, onRefusal), tx -> {
             ReleaseWriter release =
                     new ReleaseWriter(stack, tx, serviceWriter.clock().instant());
             StackSpec deployed = spec.toBuilder()
@@ -365,27 +365,28 @@ public final class StackOperations implements ControlMethods {
         Predicate<Key> removed = unlessPluginsUse(stack, spec, plan.removed()::contains);
         Consumer<StackDeployment> prepared = prepare(spec, /* rollback= */ true);
 
-        return DryRunAbort.update(store, dryRun, consent(plan.files(), /* isDeploy= */ false, Consent.REFUSE), tx -> {
-            if (!plan.equals(RollbackPlan.of(tx, stack, number, later))) {
-                throw ControlErrors.outOfSequence("stack", stack);
-            }
-            firstChange.accept(tx);
-            ReleaseWriter release =
-                    new ReleaseWriter(stack, tx, serviceWriter.clock().instant());
-            List<Service> before = new StackMembers(stack, tx).services();
-            List<StackChange> changes = new StackDeployment(stack, tx, serviceWriter, by, plan.completedJobs())
-                    .keepingRotations()
-                    .apply(prepared, spec, removed, Mode.ROLLBACK);
-            release.rollBack(revision(plan.files(), by, plan.commit()).setRollbackTo(plan.revision()), changes);
-            List<StackChange> all = Stream.of(changes, plan.notes(), restorable.warnings())
-                    .flatMap(List::stream)
-                    .toList();
-            return new ReplacedServices(stack, before, tx, all)
-                    .checkState(
-                            /* rollback= */ true,
-                            by.equals(Revisions.SWARM),
-                            serviceWriter.clock().instant());
-        });
+        return DryRunAbort.update(
+                store, dryRun, consent(plan.files(), DataGuard.Change.EARLIER_STATE, Consent.REFUSE), tx -> {
+                    if (!plan.equals(RollbackPlan.of(tx, stack, number, later))) {
+                        throw ControlErrors.outOfSequence("stack", stack);
+                    }
+                    firstChange.accept(tx);
+                    ReleaseWriter release =
+                            new ReleaseWriter(stack, tx, serviceWriter.clock().instant());
+                    List<Service> before = new StackMembers(stack, tx).services();
+                    List<StackChange> changes = new StackDeployment(stack, tx, serviceWriter, by, plan.completedJobs())
+                            .keepingRotations()
+                            .apply(prepared, spec, removed, Mode.ROLLBACK);
+                    release.rollBack(revision(plan.files(), by, plan.commit()).setRollbackTo(plan.revision()), changes);
+                    List<StackChange> all = Stream.of(changes, plan.notes(), restorable.warnings())
+                            .flatMap(List::stream)
+                            .toList();
+                    return new ReplacedServices(stack, before, tx, all)
+                            .checkState(
+                                    /* rollback= */ true,
+                                    by.equals(Revisions.SWARM),
+                                    serviceWriter.clock().instant());
+                });
     }
 
     /**

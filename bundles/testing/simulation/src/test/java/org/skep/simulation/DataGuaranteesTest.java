@@ -1,13 +1,18 @@
 package org.skep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.protocol.Mount;
+import org.skep.protocol.Names;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
 import org.skep.simulation.host.Data;
 import org.skep.simulation.manager.Clients;
 
@@ -134,12 +139,101 @@ class DataGuaranteesTest extends StackFixture {
     }
 
     @Test
-    void withoutAFileOnlyServicesWithOtherRolesShareInAStack() {
-        String member = " -l com.docker.stack.namespace=app --mount source=files,target=/files app";
-        run(CREATE + "app_web" + member);
+    void servicesOfOneDockerDeployShareTheirVolume() {
+        dockerDeploy("app_web", "app_twin");
 
-        run(CREATE + "app_worker" + member + " work");
-        assertFails(CREATE + "app_site" + member, "service app_web");
+        assertThat(hostsOf("twin")).hasSize(1).isEqualTo(hostsOf("web"));
+        assertThatThrownBy(() -> dockerDeploy("app_site")).hasMessageContaining("second copy");
+    }
+
+    @Test
+    void renamedServiceWithOtherSettingsWaitsInADockerDeploy() {
+        dockerDeploy("app_web");
+
+        dockerDeploy("app_next TZ=UTC");
+        run("service update -d --force app_web");
+        world.time.advance(20);
+
+        assertThat(hostsOf("web")).hasSize(1);
+        assertThat(hostsOf("next")).isEmpty();
+        assertThat(reasons()).contains("service app_web", "--shared-writers");
+
+        run("service rm app_web");
+        world.time.advance(20);
+
+        assertThat(hostsOf("next")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void dockerDeployAddsAWorkerInAnyOrder(boolean workerFirst) {
+        dockerDeploy("app_web");
+        List<String> services = List.of("app_web", "app_worker ROLE=worker");
+
+        dockerDeploy((workerFirst ? services.reversed() : services).toArray(String[]::new));
+
+        assertThat(hostsOf("worker")).hasSize(1).isEqualTo(hostsOf("web"));
+    }
+
+    /** @param services each a name, and optionally a variable */
+    private void dockerDeploy(String... services) {
+        List<String> deployed = new ArrayList<>();
+        for (String service : services) {
+            List<String> words = List.of(service.split(" "));
+            deployed.add(words.getFirst());
+            ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+            spec.getAnnotationsBuilder().setName(words.getFirst()).putLabels(Names.STACK_LABEL, "app");
+            spec.getReplicatedBuilder().setReplicas(1);
+            spec.getTaskBuilder()
+                    .getContainerBuilder()
+                    .setImage("app:good")
+                    .addAllEnv(words.subList(1, words.size()))
+                    .addMountsBuilder()
+                    .setType(Mount.Type.VOLUME)
+                    .setSource("files")
+                    .setTarget("/files");
+            world.clients.dockerDeploy(spec.build(), world.view().services().named(words.getFirst()), deployed);
+            world.time.advance(10);
+        }
+    }
+
+    @Test
+    void completedJobIsNoSecondWriter() {
+        String job = " --mode replicated-job --mount source=files,target=/files app finite";
+        run(CREATE + "first" + job);
+        world.time.advance(60);
+
+        run(CREATE + "second" + job);
+        run("service wait second");
+    }
+
+    @Test
+    void volumeThatAnotherMountHasCreatedIsNoConsent() {
+        start(DB);
+        run(CREATE + "reader --mount source=new,target=/files,readonly app");
+        world.time.advance(10);
+        String update = "service update -d --mount-add source=new,target=/data app_db";
+
+        assertFails(update, "volume new, which has no data");
+        run("volume create new");
+        run(update);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "'data2:/image'", "'data2:/image/volume/18'"})
+    void fileDoesNotOmitOrMoveAMountWithData(String mounts) {
+        String database = "services:\n  db: {image: 'cache:good', volumes: [%s]}\nvolumes: {data: {}, data2: {}}";
+        deploy("app", database.replace(", data2: {}", "").formatted("'data:/image/volume'"));
+
+        assertRefused(deploy("app", database.formatted(mounts)), "from volume app_data", "--start-empty");
+        run("service update -d --mount-rm /image/volume app_db");
+    }
+
+    @Test
+    void fileMayOmitAMountThatNoVolumeOfTheImageReplaces() {
+        start(DB);
+
+        assertThat(deploy("app", file(db("db", "volumes: []"))).succeeded()).isTrue();
     }
 
     @ParameterizedTest

@@ -267,4 +267,13 @@ class OldCopiesTest extends StackFixture {
                         "volume move app_data",
                         "bind mount /srv/files stays on the node");
     }
+
+    @Test
+    void drainPlanListsTheAnonymousVolumeOfAStoppedService() {
+        start(ANONYMOUS);
+        run("stack stop app");
+
+        assertThat(run("node drain --dry-run host1"))
+                .contains("stopped service app_db at /image/volume stays on the node");
+    }
 }

@@ -30,6 +30,7 @@ class RandomRunTest {
 
     /** The Control methods, Compose keys and controllers that no run generates, as patterns, each with its reason. */
     private static final Map<String, String> EXCLUDED = Map.ofEntries(
+            Map.entry("(Remove|Recover)OldCopy", "see RenameRunTest and OldCopiesTest"),
             Map.entry("SetVolumeBackupPolicy|RemoveVolume|x-skep.restore-after", "see VolumeDataModelTest"),
             Map.entry(
                     "RestoreObjects(InParts)?|ForgetVolumeSnapshots|RemoveSecret|(Restore|ExistingData|StartedServices|Sync)Controller",

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -90,5 +92,32 @@ class StopStartTest extends StackFixture {
 
         assertFails("service stop app_migrate", "a job without a schedule");
         assertFails("stack stop other", "other");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "service rollback app_db, false",
+        "stack rollback app, false",
+        "service rollback app_db, true",
+        "stack rollback app, true"
+    })
+    void rollbackUndoesTheLastUpdateAndNotAStop(String rollback, boolean deploysWhileStopped) {
+        start(db("db", "environment: {VERSION: '1'}"));
+        String next = db("db", "environment: {VERSION: '2'}");
+        if (deploysWhileStopped) {
+            run("stack stop app");
+            deploy(next);
+        } else {
+            deploy(next);
+            world.time.advance(30);
+            run("stack stop app");
+            run("stack start app");
+        }
+        world.time.advance(30);
+
+        run(rollback);
+
+        assertThat(hostsOf("db")).hasSize(1);
+        assertThat(specs().getFirst().getTask().getContainer().getEnvList()).containsExactly("VERSION=1");
     }
 }

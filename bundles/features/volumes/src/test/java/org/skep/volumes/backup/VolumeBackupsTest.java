@@ -554,7 +554,7 @@ class VolumeBackupsTest {
 
         backups.restore("data", selection("n2").build());
         assertThat(awaitResult().getProblem().getMessage()).isEqualTo("node beta has other data of volume data");
-        assertThat(nodes.steps).isEmpty();
+        assertThat(nodes.steps).containsExactly("LIST");
 
         backups.restore("data", selection("n2").setOverwrite(true).build());
         assertThat(awaitResult().getState()).isEqualTo(State.SUCCEEDED);
@@ -569,7 +569,7 @@ class VolumeBackupsTest {
         backups.restore("data", selection("n1").build());
 
         assertThat(awaitResult().getProblem().getMessage()).contains("in use by container psql");
-        assertThat(nodes.steps).isEmpty();
+        assertThat(nodes.steps).containsExactly("LIST");
     }
 
     @Test

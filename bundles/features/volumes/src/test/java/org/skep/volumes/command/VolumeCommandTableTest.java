@@ -9,12 +9,15 @@ class VolumeCommandTableTest extends CommandTable {
             ADMIN     backup-target rm, backup-target remove
             ADMIN     backup-target update
             ADMIN     volume forget
+            OPERATOR  old-copy recover
+            OPERATOR  old-copy rm, old-copy remove
             OPERATOR  volume backup
             OPERATOR  volume cancel
             OPERATOR  volume move
             OPERATOR  volume restore
             VIEWER    backup-target inspect
             VIEWER    backup-target ls, backup-target list
+            VIEWER    old-copy ls, old-copy list
             VIEWER    volume snapshots
             """;
 

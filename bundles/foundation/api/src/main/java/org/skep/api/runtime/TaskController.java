@@ -43,6 +43,11 @@ public interface TaskController extends AutoCloseable {
         return Set.of();
     }
 
+    /** Returns the targets of a prepared task's mounts at which the image declares a volume. */
+    default Set<String> imageVolumeMounts() throws InterruptedException {
+        return Set.of();
+    }
+
     /**
      * Starts the task. If the task has a health check, blocks until it is healthy for the first time. May also return
      * because the task has ended: {@link #exited} is then complete, and the task is never reported as running.

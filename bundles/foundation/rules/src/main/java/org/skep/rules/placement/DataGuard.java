@@ -31,26 +31,51 @@ public final class DataGuard implements Transaction, ForwardingView {
     /**
      * What the user has asked for.
      *
-     * @param together tests whether two services, by their names, belong together; empty without a Compose file
-     * @param isDeploy whether the user has just supplied that file. Only then does it permit a pair that was excluded.
+     * @param together tests whether two services, by their names, belong together
      * @param startEmpty whether a mount with data may switch to a source that does not exist yet
      * @param onRefusal throws the error, except in a preview
      */
     public record Consent(
-            Optional<BiPredicate<String, String>> together,
-            boolean isDeploy,
+            Change change,
+            BiPredicate<String, String> together,
             boolean startEmpty,
             Consumer<SkepException> onRefusal) {
         public static final Consumer<SkepException> REFUSE = error -> {
             throw error;
         };
 
-        public static final Consent NONE = new Consent(Optional.empty(), false, false, REFUSE);
+        public static final Consent NONE = new Consent(Change.SINGLE_SERVICE, (_, _) -> false, false, REFUSE);
 
         /** For services that have already run together, with their present sources. */
         public static Consent ofExisting(BiPredicate<String, String> together) {
-            return new Consent(Optional.of(together), false, true, REFUSE);
+            return new Consent(Change.EARLIER_STATE, together, true, REFUSE);
         }
+
+        /** @param deployed the services that a {@code docker stack deploy} has written so far; empty for other requests */
+        public static Consent ofDockerDeploy(List<String> deployed) {
+            return deployed.isEmpty()
+                    ? NONE
+                    : new Consent(
+                            Change.PART_OF_DEPLOY,
+                            (one, other) -> deployed.contains(one) && deployed.contains(other),
+                            false,
+                            REFUSE);
+        }
+
+        /** Only a file that the user has just supplied permits a pair that was excluded. */
+        boolean isDeploy() {
+            return change == Change.DEPLOY || change == Change.PART_OF_DEPLOY;
+        }
+    }
+
+    /** Where the new specifications come from. */
+    public enum Change {
+        SINGLE_SERVICE,
+        /** A rollback of a stack, a restore or a migration. */
+        EARLIER_STATE,
+        DEPLOY,
+        /** Docker's client sends no file, and writes the services of a stack one at a time, in a random order. */
+        PART_OF_DEPLOY
     }
 
     /** Aborts a transaction, which must not wait for nodes. The caller repeats the transaction with the search. */
@@ -120,16 +145,15 @@ public final class DataGuard implements Transaction, ForwardingView {
     public void check(Consent consent, Optional<MountSearch> search, Supplier<View> visible) {
         List<Service> changed = before.keySet().stream()
                 .flatMap(name -> tx.services().named(name).stream())
-                .filter(service -> service.getSpec().getTask().getContainer().getMountsCount() > 0
-                        && !findBefore(Names.of(service)).map(Service::getSpec).equals(Optional.of(service.getSpec())))
+                .filter(service -> consent.change() == Change.PART_OF_DEPLOY
+                        || !findBefore(Names.of(service)).map(Service::getSpec).equals(Optional.of(service.getSpec())))
                 .toList();
         SecondWriters writers = new SecondWriters(
                 tx,
                 this::findBefore,
-                (one, other) -> (consent.isDeploy() || !SecondWriters.exclude(one, other))
-                        && consent.together()
-                                .map(together -> together.test(Names.of(one), Names.of(other)))
-                                .orElseGet(() -> SecondWriters.haveDifferentRoles(one, other)));
+                (one, other) -> belongTogether(consent, one, other),
+                (one, other) ->
+                        consent.change() == Change.PART_OF_DEPLOY && SecondWriters.haveDifferentRoles(one, other));
         for (Service service : changed) {
             writers.check(service)
                     .map(conflict -> conflict.error(
@@ -138,8 +162,12 @@ public final class DataGuard implements Transaction, ForwardingView {
         }
         List<SourceSwitch> switches = changed.stream()
                 .filter(_ -> !consent.startEmpty())
-                .flatMap(service ->
-                        predecessors(service).flatMap(old -> SourceSwitch.find(tx, old, service, createdVolumeIds)))
+                .flatMap(service -> predecessors(service)
+                        .flatMap(old -> Stream.concat(
+                                SourceSwitch.find(tx, old, service, createdVolumeIds),
+                                consent.isDeploy() && image(old).equals(image(service))
+                                        ? SourceSwitch.findOmitted(tx, old, service)
+                                        : Stream.empty())))
                 .filter(change -> !change.from().nodeIds().isEmpty())
                 .toList();
         if (!switches.isEmpty()) {
@@ -150,6 +178,14 @@ public final class DataGuard implements Transaction, ForwardingView {
                     .map(SourceSwitch::error)
                     .forEach(consent.onRefusal());
         }
+    }
+
+    private boolean belongTogether(Consent consent, Service one, Service other) {
+        // An application and its worker get a new image name one at a time.
+        boolean together = consent.change() == Change.SINGLE_SERVICE
+                ? findBefore(Names.of(one)).isPresent() && SecondWriters.haveDifferentRoles(one, other)
+                : consent.together().test(Names.of(one), Names.of(other));
+        return together && (consent.isDeploy() || !SecondWriters.exclude(one, other));
     }
 
     private Optional<Service> findBefore(String name) {

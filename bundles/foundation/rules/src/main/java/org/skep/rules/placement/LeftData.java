@@ -5,6 +5,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.skep.protocol.HostPaths;
 import org.skep.protocol.Node;
+import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.OldCopy;
@@ -32,15 +33,28 @@ record LeftData(View view, Node node, List<Volume> movingVolumes) {
                                 .map("; to move the data, "::concat)
                                 .orElse(""))
                 .sorted();
-        List<String> copies = new OldCopies(view)
-                .onNode(node).stream()
-                        .filter(copy -> copy.getReason() == OldCopy.Reason.REPLACED
-                                || copy.getVolume().getOfPlugin()
-                                || hasFiles.test(copy.getVolume().getName()))
-                        .map(copy -> "old copy " + copy.getId() + " of " + OldCopies.describeOwner(copy)
-                                + " stays on the node")
-                        .toList();
-        return Stream.of(sources, copies.stream(), Stream.of(OldCopies.COMMANDS).filter(_ -> !copies.isEmpty()))
+        List<OldCopy> old = new OldCopies(view).onNode(node);
+        List<String> copies = old.stream()
+                .filter(copy -> copy.getReason() == OldCopy.Reason.REPLACED
+                        || copy.getVolume().getOfPlugin()
+                        || hasFiles.test(copy.getVolume().getName()))
+                .map(copy -> "old copy " + copy.getId() + " of " + OldCopies.describeOwner(copy) + " stays on the node")
+                .toList();
+        Stream<String> stopped = node.getDescription().getKeptVolumesList().stream()
+                .filter(volume -> view.services()
+                                .get(volume.getServiceId())
+                                .filter(service -> ServiceDefaults.isStopped(service.getSpec()))
+                                .isPresent()
+                        && old.stream().noneMatch(copy -> copy.getVolume().equals(volume))
+                        && hasFiles.test(volume.getName()))
+                .map(volume -> "the anonymous volume of the stopped service " + volume.getService() + " at "
+                        + volume.getTarget()
+                        + " stays on the node; the service starts without those files on another node");
+        return Stream.of(
+                        sources,
+                        stopped,
+                        copies.stream(),
+                        Stream.of(OldCopies.COMMANDS).filter(_ -> !copies.isEmpty()))
                 .flatMap(lines -> lines)
                 .toList();
     }

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ContainerLabels;
 import org.skep.protocol.AnonymousVolume;
+import org.skep.protocol.CoveredDirectories;
 import org.skep.protocol.HostPaths;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
@@ -20,6 +21,7 @@ import org.skep.protocol.volume.HostPathState;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.rules.SpecsInUse;
 import org.skep.rules.volume.OldCopies;
+import org.skep.rules.volume.Source;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeUse;
 import org.skep.store.View;
@@ -29,14 +31,24 @@ import org.skep.store.View;
  * to an empty source by accident.
  *
  * @param to a path or the name of a volume; empty for an anonymous volume
+ * @param needsFiles whether an empty volume of that name may be left from another service's mount
  */
-public record SourceSwitch(String service, String target, Present from, String to) {
+public record SourceSwitch(String service, String target, Present from, String to, boolean needsFiles) {
     /**
      * The source that the mount has had.
      *
      * @param name empty if the nodes cannot report on the source
      */
     public record Present(String description, String name, List<String> nodeIds) {
+        static Present of(Source source) {
+            return new Present(
+                    source.toString(),
+                    VolumeLocations.hasDriverData(source.volume()) ? "" : source.name(),
+                    VolumeLocations.inUse(source.volume()).stream()
+                            .map(VolumeLocation::getNodeId)
+                            .toList());
+        }
+
         /** Without a report, the source counts as having data. */
         boolean hasData(MountSearch search) {
             return nodeIds.stream()
@@ -61,16 +73,41 @@ public record SourceSwitch(String service, String target, Present from, String t
                             .or(() -> use.name(next, mount))
                             .orElse("");
                     // "compose up --renew-anon-volumes" asks for an empty volume.
+                    Optional<Volume> known = source.filter(
+                            volume -> HostPaths.isVolume(volume) && !createdVolumeIds.contains(volume.getId()));
                     boolean exists = name.isEmpty() && generation(after) > generation(before)
-                            || source.filter(HostPaths::isVolume)
-                                    .filter(volume -> !createdVolumeIds.contains(volume.getId()))
+                            || known.filter(volume -> !volume.getImplicit() || volume.getWritten())
                                     .isPresent();
                     String target = HostPaths.normalize(mount.getTarget());
                     return exists
                             ? Stream.empty()
-                            : present(view, before, target, name)
-                                    .map(from -> new SourceSwitch(Names.of(after), target, from, name));
+                            : present(view, before, next, target, name)
+                                    .map(from ->
+                                            new SourceSwitch(Names.of(after), target, from, name, known.isPresent()));
                 });
+    }
+
+    /** Finds the mounts that a file no longer has, and that the image's {@code VOLUME} would replace. */
+    public static Stream<SourceSwitch> findOmitted(View view, Service before, Service after) {
+        List<Mount> mounts = after.getSpec().getTask().getContainer().getMountsList();
+        return writable(view, VolumeUse.sampleTask(before, 1))
+                .filter(source -> source.volume()
+                                .getCoveredOrDefault(Names.of(before), CoveredDirectories.getDefaultInstance())
+                                .getReplacesImageVolume()
+                        && mounts.stream()
+                                .noneMatch(mount ->
+                                        covers(mount.getTarget(), source.mount().getTarget())))
+                .map(source ->
+                        new SourceSwitch(Names.of(after), source.mount().getTarget(), Present.of(source), "", false));
+    }
+
+    private static Stream<Source> writable(View view, Task task) {
+        return new Sources(view)
+                .of(task).stream().filter(source -> !source.mount().getReadonly() && !source.mayStartEmpty());
+    }
+
+    private static boolean covers(String target, String other) {
+        return (HostPaths.normalize(other) + "/").startsWith(HostPaths.normalize(target) + "/");
     }
 
     private static long generation(Service service) {
@@ -79,25 +116,21 @@ public record SourceSwitch(String service, String target, Present from, String t
     }
 
     /** Returns nothing if the service has the new source at the target already. */
-    private static Stream<Present> present(View view, Service service, String target, String newName) {
+    private static Stream<Present> present(View view, Service service, Task next, String target, String newName) {
         List<Task> tasks = SpecsInUse.required(service)
                 .map(spec -> VolumeUse.sampleTask(service, 1).toBuilder()
                         .setSpec(spec.getTask())
                         .build())
                 .toList();
+        // The mount may also move to a parent or a subdirectory of its target.
         Stream<Present> named = tasks.stream()
-                .flatMap(task -> new Sources(view).of(task).stream())
-                .filter(source ->
-                        HostPaths.normalize(source.mount().getTarget()).equals(target)
-                                && !source.mount().getReadonly()
-                                && !source.mayStartEmpty()
-                                && !source.name().equals(newName))
-                .map(source -> new Present(
-                        source.toString(),
-                        VolumeLocations.hasDriverData(source.volume()) ? "" : source.name(),
-                        VolumeLocations.inUse(source.volume()).stream()
-                                .map(VolumeLocation::getNodeId)
-                                .toList()));
+                .flatMap(task -> writable(view, task))
+                .filter(source -> !source.name().equals(newName)
+                        && (HostPaths.normalize(source.mount().getTarget()).equals(target)
+                                || (covers(target, source.mount().getTarget())
+                                                || covers(source.mount().getTarget(), target))
+                                        && !new VolumeUse(view).uses(next, source.volume())))
+                .map(Present::of);
         List<Present> anonymous = Stream.concat(
                         view.tasks().allOfService(service.getId()).stream()
                                 .filter(VolumeUse::isLive)
@@ -141,14 +174,17 @@ public record SourceSwitch(String service, String target, Present from, String t
         return from.hasData(search)
                 && view.nodes().all().stream()
                         .map(node -> search.state(to, node.getId()))
-                        .noneMatch(state -> state == HostPathState.PATH_PRESENT || state == HostPathState.PATH_EMPTY);
+                        .noneMatch(state -> state == HostPathState.PATH_PRESENT
+                                || state == HostPathState.PATH_EMPTY && !needsFiles);
     }
 
     public SkepException error() {
         boolean isPath = to.startsWith("/");
         String source = to.isEmpty()
                 ? "a new anonymous volume"
-                : (isPath ? "the path " : "volume ") + to + ", which does not exist yet";
+                : (isPath ? "the path " : "volume ")
+                        + to
+                        + (needsFiles ? ", which has no data" : ", which does not exist yet");
         String create = isPath
                 ? "create the path on the node first"
                 : "run \"volume create " + ShellWords.quote(to) + "\" first";
@@ -156,7 +192,8 @@ public record SourceSwitch(String service, String target, Present from, String t
                 "EMPTY_SOURCE",
                 "service " + service + " would start without its data: " + target + " switches from "
                         + from.description() + " to " + source,
-                "keep the source; to start empty, " + (to.isEmpty() ? "remove the mount first" : create)
+                "keep the source; to start empty, "
+                        + (to.isEmpty() ? "remove the mount with \"service update --mount-rm\" first" : create)
                         + ", or deploy with --start-empty");
     }
 }

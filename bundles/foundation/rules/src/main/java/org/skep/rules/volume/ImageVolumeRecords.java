@@ -141,7 +141,12 @@ public final class ImageVolumeRecords {
         Volume changed = volume.toBuilder()
                 .putCovered(
                         service,
-                        CoveredDirectories.newBuilder().addAllPaths(paths).build())
+                        CoveredDirectories.newBuilder()
+                                .addAllPaths(paths)
+                                .setReplacesImageVolume(task.getStatus()
+                                        .getImageVolumeMountsList()
+                                        .contains(HostPaths.normalize(mount.getTarget())))
+                                .build())
                 .build();
         if (!changed.equals(volume)) {
             SourceRecords.store(tx, changed);

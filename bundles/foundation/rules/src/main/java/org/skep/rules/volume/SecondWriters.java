@@ -17,8 +17,10 @@ import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.value.ShellWords;
+import org.skep.rules.Dependents;
 import org.skep.rules.SpecsInUse;
 import org.skep.store.Transaction;
+import org.skep.store.View;
 
 /**
  * The guarantee that a program does not run twice on one source by accident. Two services are copies of one program if
@@ -27,9 +29,13 @@ import org.skep.store.Transaction;
  * @param tx has the state after the change
  * @param before finds a service by its name, as it was before the change
  * @param declaredTogether whether one Compose file declares both services
+ * @param mayWait whether the first service waits instead of being refused, because its file may declare both
  */
 public record SecondWriters(
-        Transaction tx, Function<String, Optional<Service>> before, BiPredicate<Service, Service> declaredTogether) {
+        Transaction tx,
+        Function<String, Optional<Service>> before,
+        BiPredicate<Service, Service> declaredTogether,
+        BiPredicate<Service, Service> mayWait) {
 
     /** Two services that must not run together. */
     public record Conflict(String service, String other, Volume source, String target) {
@@ -52,7 +58,7 @@ public record SecondWriters(
 
     /** Returns a conflict of a service that the change has written. Records the conflicts that a later start would cause. */
     public Optional<Conflict> check(Service service) {
-        for (Use use : uses(service).toList()) {
+        for (Use use : uses(tx, service).toList()) {
             for (Service other : new VolumeUse(tx).candidates(use.source())) {
                 if (other.getId().equals(service.getId())) {
                     continue;
@@ -60,8 +66,10 @@ public record SecondWriters(
                 if (use.source().getSharedWriters() || declaredTogether.test(service, other)) {
                     setExcluded(service, other, false);
                     setExcluded(other, service, false);
-                } else if (shares(use, other) && !ranTogether(service, other, use.writing())) {
-                    if (hasTasks(service) && hasTasks(other)) {
+                } else if (shares(tx, use, other)
+                        && !ranTogether(service, other, use.writing())
+                        && !waitsFor(other, service)) {
+                    if (hasTasks(service) && isActive(tx, other) && !mayWait.test(service, other)) {
                         return Optional.of(new Conflict(
                                 Names.of(service),
                                 Names.of(other),
@@ -69,24 +77,48 @@ public record SecondWriters(
                                 use.writing().target()));
                     }
                     setExcluded(service, other, true);
+                    setExcluded(other, service, false);
                 }
             }
         }
         return Optional.empty();
     }
 
-    /**
-     * Docker's client sends no file, and creates the services of a stack one at a time. An application and its worker
-     * differ in their command or their environment, and a renamed service does not.
-     */
-    public static boolean haveDifferentRoles(Service one, Service other) {
-        Optional<String> stack = Names.stackOf(one.getSpec().getAnnotations());
-        return stack.isPresent()
-                && stack.equals(Names.stackOf(other.getSpec().getAnnotations()))
-                && !role(one).equals(role(other));
+    private boolean waitsFor(Service waiting, Service service) {
+        return waiting.getExcludedWritersList().contains(Names.of(service))
+                && before.apply(Names.of(service))
+                        .filter(old -> !old.hasJobStatus() && hasTasks(old))
+                        .isPresent();
     }
 
-    /** Returns whether the services were accepted only because one of them had no replicas. */
+    /** Returns why the service's tasks must wait for a copy of their program. */
+    public static Optional<String> describeWait(View view, Service service) {
+        return service.getExcludedWritersList().stream()
+                .flatMap(name -> view.services().named(name).stream())
+                .filter(other -> hasTasks(service) && isActive(view, other))
+                .flatMap(other -> uses(view, service)
+                        .filter(use -> !use.source().getSharedWriters() && shares(view, use, other))
+                        .map(use -> new Conflict(
+                                        Names.of(service),
+                                        Names.of(other),
+                                        use.source(),
+                                        use.writing().target())
+                                .error(isInOneStack(service, other))))
+                .findFirst()
+                .map(error -> "the tasks wait unless one deploy declares both services: " + error.line());
+    }
+
+    /** Returns whether two services of a stack differ as an application and its worker do. */
+    public static boolean haveDifferentRoles(Service one, Service other) {
+        return isInOneStack(one, other) && !role(one).equals(role(other));
+    }
+
+    private static boolean isInOneStack(Service one, Service other) {
+        Optional<String> stack = Names.stackOf(one.getSpec().getAnnotations());
+        return stack.isPresent() && stack.equals(Names.stackOf(other.getSpec().getAnnotations()));
+    }
+
+    /** Returns whether the services were accepted only because one of them does not run. */
     public static boolean exclude(Service one, Service other) {
         return one.getExcludedWritersList().contains(Names.of(other))
                 || other.getExcludedWritersList().contains(Names.of(one));
@@ -98,11 +130,11 @@ public record SecondWriters(
     }
 
     /** The members of a database cluster have constraints that give each member its own node, and its own data. */
-    private boolean shares(Use use, Service other) {
-        return uses(other)
+    private static boolean shares(View view, Use use, Service other) {
+        return uses(view, other)
                 .filter(second -> second.writing().equals(use.writing()))
-                .anyMatch(second -> new Sources(tx).classify(use.task(), use.mount()) == MountKind.SHARED
-                        || !new SourceGroup(tx).selectDifferentNodes(List.of(use.task(), second.task())));
+                .anyMatch(second -> new Sources(view).classify(use.task(), use.mount()) == MountKind.SHARED
+                        || !new SourceGroup(view).selectDifferentNodes(List.of(use.task(), second.task())));
     }
 
     /** Services that have had their own nodes keep their own records, whatever their new constraints are. */
@@ -113,7 +145,7 @@ public record SecondWriters(
                 && second.isPresent()
                 && !exclude(first.get(), second.get())
                 && Stream.of(first.get(), second.get())
-                        .allMatch(old -> uses(old).map(Use::writing).anyMatch(writing::equals));
+                        .allMatch(old -> uses(tx, old).map(Use::writing).anyMatch(writing::equals));
     }
 
     private void setExcluded(Service holder, Service other, boolean excluded) {
@@ -132,15 +164,15 @@ public record SecondWriters(
     }
 
     /** Includes the specification to which an unfinished update can return. A one-off command is an explicit request. */
-    private Stream<Use> uses(Service service) {
+    private static Stream<Use> uses(View view, Service service) {
         return SpecsInUse.required(service)
                 .filter(spec -> !spec.getAnnotations().containsLabels(Names.ONE_OFF_LABEL))
                 .map(spec -> VolumeUse.sampleTask(service, 1).toBuilder()
                         .setSpec(spec.getTask())
                         .build())
                 .flatMap(task -> task.getSpec().getContainer().getMountsList().stream()
-                        .filter(mount -> new Sources(tx).writesData(task, mount))
-                        .flatMap(mount -> new VolumeUse(tx)
+                        .filter(mount -> new Sources(view).writesData(task, mount))
+                        .flatMap(mount -> new VolumeUse(view)
                                 .record(task, mount).stream()
                                         .map(source -> new Use(writing(task, mount, source), task, mount, source))));
     }
@@ -151,6 +183,14 @@ public record SecondWriters(
                 source.getId(),
                 HostPaths.normalize(mount.getVolumeOptions().getSubpath()),
                 HostPaths.normalize(mount.getTarget()));
+    }
+
+    /** A job that has ended writes nothing. */
+    private static boolean isActive(View view, Service service) {
+        return service.hasJobStatus()
+                ? view.tasks().ofService(service.getId()).stream()
+                        .anyMatch(task -> VolumeUse.isActive(task) && Dependents.mayRun(task))
+                : hasTasks(service);
     }
 
     private static boolean hasTasks(Service service) {

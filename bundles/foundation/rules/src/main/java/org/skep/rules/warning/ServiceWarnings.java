@@ -18,6 +18,7 @@ import org.skep.rules.CheckedUpdates;
 import org.skep.rules.Constraint;
 import org.skep.rules.Dependents;
 import org.skep.rules.volume.OldCopies;
+import org.skep.rules.volume.SecondWriters;
 import org.skep.rules.volume.Sources;
 import org.skep.rules.volume.VolumeUse;
 import org.skep.store.View;
@@ -32,6 +33,7 @@ public record ServiceWarnings(View view) {
                                 .flatMap(network -> NetworkDescriptions.portWarning(network.getSpec(), spec).stream()),
                         localNetworks(service).stream(),
                         severalWriters(service),
+                        SecondWriters.describeWait(view, service).stream(),
                         new OldCopies(view).describeScaleDown(service).stream(),
                         networks(spec).flatMap(network -> sharedNames(spec, network)))
                 .flatMap(warnings -> warnings)

@@ -27,6 +27,7 @@ import org.skep.rules.placement.TaskRequirements;
 import org.skep.rules.volume.DataNode;
 import org.skep.rules.volume.DrainRules;
 import org.skep.rules.volume.ImageVolumeRecords;
+import org.skep.rules.volume.SecondWriters;
 import org.skep.rules.volume.Source;
 import org.skep.rules.volume.SourceGroup;
 import org.skep.rules.volume.SourceRecords;
@@ -54,7 +55,7 @@ public final class DataPlacement {
     /** The leader is still searching the nodes for existing data, which takes a moment. */
     public record Searching() implements Decision {}
 
-    /** An operation on a volume, or a conflict of its name, keeps the task stopped. */
+    /** An operation on a volume, a conflict of its name, or another writer keeps the task stopped. */
     public record Held(String reason) implements Decision {}
 
     /** @param nodeId the node with the data, if that node cannot take the task */
@@ -93,6 +94,9 @@ public final class DataPlacement {
                 .or(restored::findHold)
                 .map(VolumeLocations::describeHold)
                 .or(() -> new VolumeNameConflicts(use).find(task))
+                .or(() -> draft.services()
+                        .get(task.getServiceId())
+                        .flatMap(service -> SecondWriters.describeWait(draft, service)))
                 .<Decision>map(Held::new)
                 .or(() -> examine(task, List.of(task)));
         if (early.isPresent()) {

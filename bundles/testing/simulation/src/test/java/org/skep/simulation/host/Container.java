@@ -114,7 +114,7 @@ public final class Container implements TaskController {
     @Override
     public void prepare(ImageVolumeOptions options) {
         prepare();
-        if (image().startsWith(IMAGE_WITH_VOLUME + ":")) {
+        if (image().startsWith(IMAGE_WITH_VOLUME + ":") && imageVolumeMounts().isEmpty()) {
             imageVolume = Optional.of(options.inherited().getOrDefault(IMAGE_VOLUME, task.id()));
         }
     }
@@ -124,6 +124,13 @@ public final class Container implements TaskController {
         return imageVolume.stream()
                 .map(name -> new AnonymousMount(IMAGE_VOLUME, name, behaves("filled")))
                 .toList();
+    }
+
+    @Override
+    public Set<String> imageVolumeMounts() {
+        boolean isMounted = task.container().mounts().stream()
+                .anyMatch(mount -> mount.target().equals(IMAGE_VOLUME));
+        return image().startsWith(IMAGE_WITH_VOLUME + ":") && isMounted ? Set.of(IMAGE_VOLUME) : Set.of();
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -49,6 +50,8 @@ import org.skep.docker.json.ServiceTree;
 import org.skep.jobs.ServiceRun;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.control.CreateServiceRequest;
+import org.skep.protocol.control.UpdateServiceRequest;
 import org.skep.reboot.NodeReboot;
 import org.skep.releases.ServicePromote;
 import org.skep.shell.commands.completion.StrategyNames;
@@ -251,6 +254,28 @@ public final class Clients implements AutoCloseable {
                 () -> new Result(
                         routes.dispatch(new DefaultHeadersExchange(exchange, Map.of()), ApiPath.of(path)),
                         exchange.text()));
+    }
+
+    /** Creates or updates one service, as a step of {@code docker stack deploy}. */
+    public void dockerDeploy(ServiceSpec spec, Optional<Service> existing, List<String> deployed) {
+        Result result = run(ADMIN, () -> {
+            control.leader()
+                    .call(leader -> existing.isEmpty()
+                            ? leader.createService(CreateServiceRequest.newBuilder()
+                                    .setSpec(spec)
+                                    .addAllDeployedServices(deployed)
+                                    .build())
+                            : leader.updateService(UpdateServiceRequest.newBuilder()
+                                    .setId(existing.get().getId())
+                                    .setVersion(existing.get().getMeta().getVersion())
+                                    .setSpec(spec)
+                                    .addAllDeployedServices(deployed)
+                                    .build()));
+            return new Result(true, "");
+        });
+        if (!result.succeeded()) {
+            throw new IllegalStateException(result.output());
+        }
     }
 
     private Result run(Principal user, Principal.Work<Result, IOException> work) {

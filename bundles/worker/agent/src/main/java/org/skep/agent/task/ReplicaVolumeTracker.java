@@ -197,8 +197,14 @@ final class ReplicaVolumeTracker {
                 record,
                 current.mounted(controller.anonymousMounts(current.declared().keySet())));
         Set<String> nested = controller.nestedVolumes();
+        Set<String> replacing = controller.imageVolumeMounts();
         record.update(builder -> {
-            builder.getTaskBuilder().getStatusBuilder().clearNestedVolumes().addAllNestedVolumes(nested);
+            builder.getTaskBuilder()
+                    .getStatusBuilder()
+                    .clearNestedVolumes()
+                    .addAllNestedVolumes(nested)
+                    .clearImageVolumeMounts()
+                    .addAllImageVolumeMounts(replacing);
             return builder;
         });
     }

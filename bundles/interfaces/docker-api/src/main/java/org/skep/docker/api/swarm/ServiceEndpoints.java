@@ -22,6 +22,7 @@ import org.skep.docker.api.http.ApiRouter;
 import org.skep.docker.api.http.Filters;
 import org.skep.docker.api.http.LocalEngineClient;
 import org.skep.docker.api.http.ReadHandlers;
+import org.skep.docker.api.http.RouteHandler;
 import org.skep.docker.json.JsonValue;
 import org.skep.docker.json.ServiceTree;
 import org.skep.docker.json.SpecLayout;
@@ -50,10 +51,15 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
     private static final String TASK_TEMPLATE = "TaskTemplate";
 
     public void register(ApiRouter routes) {
-        routes.get("/services", reads.encoded(this::list))
+        StackDeploys deploys = new StackDeploys();
+        RouteHandler list = reads.encoded(this::list);
+        routes.get("/services", call -> {
+                    deploys.onList(call);
+                    list.handle(call);
+                })
                 .get("/services/{}", reads.of(this::inspect))
-                .add("POST", "/services/create", MANAGE_SERVICES, this::create)
-                .add("POST", "/services/{}/update", MANAGE_SERVICES, this::update)
+                .add("POST", "/services/create", MANAGE_SERVICES, call -> create(call, deploys))
+                .add("POST", "/services/{}/update", MANAGE_SERVICES, call -> update(call, deploys))
                 .add("DELETE", "/services/{}", MANAGE_SERVICES, this::remove);
     }
 
@@ -140,7 +146,7 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
         return JsonValue.of(spec);
     }
 
-    private void create(ApiCall call) throws IOException {
+    private void create(ApiCall call, StackDeploys deploys) throws IOException {
         JsonValue json = readBody(call);
         ServiceSpec spec = new RegistryAuthHeader(control)
                 .apply(call, new ServiceNetworkResolver(engine).resolve(ServiceTree.spec(json)));
@@ -148,6 +154,7 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
                 .setSpec(spec)
                 .setBy(call.requester())
                 .setJsonLayout(SpecLayout.of(json, spec))
+                .addAllDeployedServices(deploys.add(call, spec))
                 .build();
         Service service = control.leader().call(leader -> leader.createService(request));
         Map<String, Object> response = new HashMap<>();
@@ -163,7 +170,7 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
         call.respond(201, response);
     }
 
-    private void update(ApiCall call) throws IOException {
+    private void update(ApiCall call, StackDeploys deploys) throws IOException {
         long version = call.objectVersion();
         JsonValue json = readBody(call);
         Service service = control.services().get(call.name());
@@ -184,13 +191,19 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
         } else {
             ServiceSpec spec = new RegistryAuthHeader(control)
                     .apply(call, ExtensionFieldMerger.merge(service.getSpec(), requested, call.version()));
-            ServiceSpec kept = RedeployedReplicas.keepManagedCount(service, spec, json);
+            List<String> deployed = deploys.add(call, spec);
+            // A deploy starts all services, as it sets the number of replicas.
+            ServiceSpec kept = RedeployedReplicas.keepManagedCount(
+                    service,
+                    deployed.isEmpty() ? spec : spec.toBuilder().clearStopped().build(),
+                    json);
             UpdateServiceRequest request = UpdateServiceRequest.newBuilder()
                     .setId(service.getId())
                     .setVersion(Version.newBuilder().setIndex(version))
                     .setSpec(kept)
                     .setBy(call.requester())
                     .setJsonLayout(SpecLayout.of(json, kept))
+                    .addAllDeployedServices(deployed)
                     .build();
             control.leader().call(leader -> leader.updateService(request));
             RemovedRoutes.warnings(service.getSpec(), kept).forEach(warnings::add);

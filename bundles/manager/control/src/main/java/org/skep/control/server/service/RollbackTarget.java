@@ -3,6 +3,7 @@ package org.skep.control.server.service;
 import java.util.function.UnaryOperator;
 import org.skep.control.server.content.ContentKind;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.UpdateStatus;
 import org.skep.rules.SpecsInUse;
@@ -37,7 +38,11 @@ public final class RollbackTarget {
     }
 
     private static Service withOldTasks(View view, Service service) {
-        return isPending(view, service) ? SpecsInUse.stable(service) : service;
+        Service old = isPending(view, service) ? SpecsInUse.stable(service) : service;
+        // A rollback must not repeat a stop.
+        return old.toBuilder()
+                .setSpec(ServiceDefaults.withoutStop(old.getSpec(), service.getReplicasBeforeStop()))
+                .build();
     }
 
     private static boolean isRotation(ServiceSpec from, ServiceSpec to) {

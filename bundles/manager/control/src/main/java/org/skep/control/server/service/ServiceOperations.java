@@ -4,7 +4,6 @@ import java.time.Clock;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
@@ -29,11 +28,13 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.CreateServiceRequest;
 import org.skep.protocol.control.Explanation;
 import org.skep.protocol.control.ExplanationList;
 import org.skep.protocol.control.RevisionList;
 import org.skep.protocol.control.RollbackServiceRequest;
 import org.skep.protocol.control.ServiceList;
+import org.skep.protocol.control.UpdateServiceRequest;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
 import org.skep.rpc.ProposedId;
@@ -99,17 +100,8 @@ public final class ServiceOperations implements ControlMethods {
                 call -> list(call.getStack()),
                 part -> ServiceList.newBuilder().addAllServices(part).build());
         api.addUnary(ControlGrpc.getGetServiceMethod(), call -> get(call.getReference()));
-        api.addCreate(
-                ControlGrpc.getCreateServiceMethod(),
-                call -> create(call.getSpec(), call.getBy(), call.getJsonLayout()));
-        api.addUnary(
-                ControlGrpc.getUpdateServiceMethod(),
-                call -> update(
-                        call.getId(),
-                        call.getVersion().getIndex(),
-                        call.getSpec(),
-                        call.getBy(),
-                        Optional.of(call.getJsonLayout()).filter(layout -> call.hasJsonLayout())));
+        api.addCreate(ControlGrpc.getCreateServiceMethod(), this::create);
+        api.addUnary(ControlGrpc.getUpdateServiceMethod(), this::update);
         api.addUnary(ControlGrpc.getRollbackServiceMethod(), call -> rollback(call, /* dryRun= */ false));
         api.addUnary(ControlGrpc.getPlanServiceRollbackMethod(), call -> rollback(call, /* dryRun= */ true));
         api.addAction(ControlGrpc.getRemoveServiceMethod(), call -> remove(call.getReference()));
@@ -156,17 +148,18 @@ public final class ServiceOperations implements ControlMethods {
     }
 
     public Service create(ServiceSpec spec, Requester by) {
-        return create(spec, by, JsonLayout.getDefaultInstance());
+        return create(CreateServiceRequest.newBuilder().setSpec(spec).setBy(by).build());
     }
 
-    private Service create(ServiceSpec spec, Requester by, JsonLayout layout) {
+    private Service create(CreateServiceRequest request) {
+        ServiceSpec spec = request.getSpec();
         boolean named = !spec.getAnnotations().getName().isEmpty();
         String id = ProposedId.orRandom();
         ServiceValidator.check(named ? spec : withName(spec, "unnamed"));
         // The placeholder is not a valid name, so no existing service has the same name.
         extensions.validate(store, List.of(named ? spec : withName(spec, "(unnamed)")), other -> false, Map.of());
         ServiceSpec withPorts = extensions.withTaskPorts(store, spec);
-        return readBack(store.update(tx -> {
+        return readBack(store.update(Consent.ofDockerDeploy(request.getDeployedServicesList()), tx -> {
             ServiceSpec complete = named
                     ? withPorts
                     : withName(
@@ -178,22 +171,26 @@ public final class ServiceOperations implements ControlMethods {
             }
             ServiceSpec resolved = ServiceResolver.resolve(complete, ServiceSpec.getDefaultInstance(), tx);
             serviceWriter.check("", ServiceSpec.getDefaultInstance(), resolved, tx);
-            Service created = serviceWriter.create(tx, id, resolved, by);
+            Service created = serviceWriter.create(tx, id, resolved, request.getBy());
             JobVersions.runAddedDependencies(tx, ServiceSpec.getDefaultInstance(), resolved);
-            return withLayout(tx, created, layout);
+            return withLayout(tx, created, request.getJsonLayout());
         }));
     }
 
     public Service update(String id, long version, ServiceSpec requested, Requester by) {
-        return update(id, version, requested, by, Optional.empty());
+        UpdateServiceRequest.Builder request = UpdateServiceRequest.newBuilder().setId(id);
+        request.getVersionBuilder().setIndex(version);
+        return update(request.setSpec(requested).setBy(by).build());
     }
 
-    private Service update(String id, long version, ServiceSpec requested, Requester by, Optional<JsonLayout> layout) {
+    private Service update(UpdateServiceRequest request) {
+        ServiceSpec requested = request.getSpec();
         ServiceValidator.check(requested);
         extensions.validate(store, List.of(requested), other -> false, Map.of());
         ServiceSpec spec = extensions.withTaskPorts(store, requested);
-        return readBack(store.update(tx -> {
-            Service service = getAtVersion(tx, id, version);
+        return readBack(store.update(Consent.ofDockerDeploy(request.getDeployedServicesList()), tx -> {
+            Service service =
+                    getAtVersion(tx, request.getId(), request.getVersion().getIndex());
             if (!Names.of(service).equals(spec.getAnnotations().getName())) {
                 throw ControlErrors.notSupported(
                         "renaming service " + Names.of(service) + " to "
@@ -207,15 +204,16 @@ public final class ServiceOperations implements ControlMethods {
                         "remove the service and create it again");
             }
             ServiceSpec resolved = ServiceResolver.resolve(spec, service.getSpec(), tx);
-            serviceWriter.check(id, service.getSpec(), resolved, tx);
+            serviceWriter.check(service.getId(), service.getSpec(), resolved, tx);
             Service updated = serviceWriter.update(
-                    tx, service, OnDemandJobs.withoutUnintendedRun(service.getSpec(), resolved), by);
+                    tx, service, OnDemandJobs.withoutUnintendedRun(service.getSpec(), resolved), request.getBy());
             JobVersions.runAddedDependencies(tx, service.getSpec(), resolved);
             return withLayout(
                     tx,
                     updated,
-                    layout.map(sent -> JsonLayouts.next(service, updated.getSpec(), sent))
-                            .orElse(updated.getJsonLayout()));
+                    request.hasJsonLayout()
+                            ? JsonLayouts.next(service, updated.getSpec(), request.getJsonLayout())
+                            : updated.getJsonLayout());
         }));
     }
 

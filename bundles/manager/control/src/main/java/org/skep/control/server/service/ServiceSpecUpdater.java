@@ -20,7 +20,10 @@ public final class ServiceSpecUpdater {
     private ServiceSpecUpdater() {}
 
     static void apply(View view, Service.Builder changed, ServiceSpec next, Service before) {
-        RollbackTarget.set(changed.setSpec(next), RollbackTarget.before(view, before, next));
+        changed.setSpec(next);
+        if (!ServiceDefaults.onlyStopsOrStarts(before, next)) {
+            RollbackTarget.set(changed, RollbackTarget.before(view, before, next));
+        }
         ManagedScaling.recordChange(changed, before, next);
         new JobVersions(view).recordIfCompleted(changed, before);
         if (before.getSpec().hasReplicated() && before.getSpec().getReplicated().getReplicas() == 0

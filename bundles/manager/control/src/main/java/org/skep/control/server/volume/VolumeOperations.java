@@ -51,6 +51,7 @@ import org.skep.protocol.volume.VolumeQuery;
 import org.skep.protocol.volume.VolumeReport;
 import org.skep.rpc.ProposedId;
 import org.skep.rules.Dependents;
+import org.skep.rules.volume.SourceRecords;
 import org.skep.rules.volume.VolumeLease;
 import org.skep.rules.volume.VolumeUse;
 import org.skep.store.Kind;
@@ -155,6 +156,9 @@ public final class VolumeOperations implements ControlMethods {
         Volume stored = store.update(tx -> {
             Volume added = add(tx, volume);
             requireRestorable(added, spec);
+            if (added.getImplicit()) {
+                SourceRecords.store(tx, added.toBuilder().clearImplicit().build());
+            }
             return added;
         });
         return store.localView().volumes().get(stored.getId()).orElse(stored);
@@ -302,6 +306,7 @@ public final class VolumeOperations implements ControlMethods {
     private static Volume volumeOf(Mount mount) {
         return Volume.newBuilder()
                 .setId(Ids.random())
+                .setImplicit(true)
                 .setSpec(withDefaults(VolumeSpec.newBuilder()
                         .setAnnotations(Annotations.newBuilder()
                                 .setName(mount.getSource())

@@ -314,6 +314,14 @@ public final class DockerTaskController implements TaskController {
         return targets;
     }
 
+    @Override
+    public Set<String> imageVolumeMounts() {
+        Set<String> targets = new TreeSet<>(
+                volumes().map(ContainerVolumes::mountedImageTargets).orElse(Set.of()));
+        targets.removeAll(nestedVolumes());
+        return targets;
+    }
+
     private Optional<ContainerVolumes> volumes() {
         return lifecycle.volumes().or(() -> id().flatMap(this::find).map(ContainerVolumes::of));
     }
