@@ -75,7 +75,7 @@ abstract class DataGuaranteeCases extends PostgresCases {
         insertRow("crm_db");
 
         assertThat(tryDeploy("crm", database("db", ""), DATA).expect(1).err())
-                .contains("from volume crm_data to a new anonymous volume");
+                .contains("from volume crm_data to a new, empty directory");
     }
 
     @Test

@@ -52,11 +52,15 @@ class CommandTableTest extends CommandTable {
             OPERATOR  service rm, service remove
             OPERATOR  service rollback
             OPERATOR  service scale
+            OPERATOR  service start
+            OPERATOR  service stop
             OPERATOR  service update
             OPERATOR  stack deploy, stack up
             OPERATOR  stack diff
             OPERATOR  stack rm, stack remove, stack down
             OPERATOR  stack rollback
+            OPERATOR  stack start
+            OPERATOR  stack stop
             OPERATOR  task exec
             OPERATOR  volume create
             OPERATOR  volume prune

@@ -13,8 +13,11 @@ import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.rules.volume.SecondWriters;
 import org.skep.simulation.host.Data;
 import org.skep.simulation.manager.Clients;
+import org.skep.store.View;
+import org.skep.store.inventory.Drafts;
 
 /** Fixed examples of the refusal of second writers and of empty sources. */
 class DataGuaranteesTest extends StackFixture {
@@ -220,13 +223,39 @@ class DataGuaranteesTest extends StackFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "'data2:/image'", "'data2:/image/volume/18'"})
+    @ValueSource(strings = {"", "'data:/image'", "'data2:/image'", "'data2:/image/volume/18'"})
     void fileDoesNotOmitOrMoveAMountWithData(String mounts) {
         String database = "services:\n  db: {image: 'cache:good', volumes: [%s]}\nvolumes: {data: {}, data2: {}}";
         deploy("app", database.replace(", data2: {}", "").formatted("'data:/image/volume'"));
 
         assertRefused(deploy("app", database.formatted(mounts)), "from volume app_data", "--start-empty");
         run("service update -d --mount-rm /image/volume app_db");
+    }
+
+    @Test
+    void fileDoesNotOmitAMountTogetherWithANewImageName() {
+        deploy("app", file("  db: {image: 'cache:good', volumes: ['data:/image/volume']}"));
+
+        assertRefused(deploy("app", file("  db: {image: 'fork:good'}")), "from volume app_data");
+    }
+
+    @Test
+    void waitingCopyWaitsForATaskThatTheOrchestratorHasYetToStop() {
+        dockerDeploy("app_web");
+        dockerDeploy("app_next TZ=UTC");
+        Service.Builder web = world.view().services().named("app_web").orElseThrow().toBuilder();
+        web.getSpecBuilder().getReplicatedBuilder().setReplicas(0);
+
+        View scaled = Drafts.with(world.view(), tx -> tx.update(web.build()));
+
+        assertThat(SecondWriters.describeWait(
+                        scaled, scaled.services().named("app_next").orElseThrow()))
+                .isPresent();
+
+        run("service scale -d app_web=0");
+        world.time.advance(20);
+
+        assertThat(hostsOf("next")).hasSize(1);
     }
 
     @Test

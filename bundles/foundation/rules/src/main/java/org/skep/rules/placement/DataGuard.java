@@ -165,9 +165,7 @@ public final class DataGuard implements Transaction, ForwardingView {
                 .flatMap(service -> predecessors(service)
                         .flatMap(old -> Stream.concat(
                                 SourceSwitch.find(tx, old, service, createdVolumeIds),
-                                consent.isDeploy() && image(old).equals(image(service))
-                                        ? SourceSwitch.findOmitted(tx, old, service)
-                                        : Stream.empty())))
+                                consent.isDeploy() ? SourceSwitch.findOmitted(tx, old, service) : Stream.empty())))
                 .filter(change -> !change.from().nodeIds().isEmpty())
                 .toList();
         if (!switches.isEmpty()) {

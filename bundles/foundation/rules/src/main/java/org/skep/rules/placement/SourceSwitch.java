@@ -87,18 +87,30 @@ public record SourceSwitch(String service, String target, Present from, String t
                 });
     }
 
-    /** Finds the mounts that a file no longer has, and that the image's {@code VOLUME} would replace. */
+    /** Finds the targets of the image's {@code VOLUME} at which a file no longer mounts a source. */
     public static Stream<SourceSwitch> findOmitted(View view, Service before, Service after) {
-        List<Mount> mounts = after.getSpec().getTask().getContainer().getMountsList();
+        Task next = VolumeUse.sampleTask(after, 1);
         return writable(view, VolumeUse.sampleTask(before, 1))
                 .filter(source -> source.volume()
                                 .getCoveredOrDefault(Names.of(before), CoveredDirectories.getDefaultInstance())
                                 .getReplacesImageVolume()
-                        && mounts.stream()
-                                .noneMatch(mount ->
-                                        covers(mount.getTarget(), source.mount().getTarget())))
+                        && next.getSpec().getContainer().getMountsList().stream()
+                                .noneMatch(mount -> succeeds(view, next, mount, source)))
                 .map(source ->
                         new SourceSwitch(Names.of(after), source.mount().getTarget(), Present.of(source), "", false));
+    }
+
+    /** A source that moves to a parent of its target shows a subdirectory in place of its files. */
+    private static boolean succeeds(View view, Task task, Mount mount, Source old) {
+        boolean isSameDirectory = new VolumeUse(view)
+                        .record(task, mount)
+                        .filter(old.volume()::equals)
+                        .isPresent()
+                && mount.getVolumeOptions()
+                        .getSubpath()
+                        .equals(old.mount().getVolumeOptions().getSubpath());
+        return covers(mount.getTarget(), old.mount().getTarget())
+                && (!isSameDirectory || covers(old.mount().getTarget(), mount.getTarget()));
     }
 
     private static Stream<Source> writable(View view, Task task) {
@@ -181,7 +193,7 @@ public record SourceSwitch(String service, String target, Present from, String t
     public SkepException error() {
         boolean isPath = to.startsWith("/");
         String source = to.isEmpty()
-                ? "a new anonymous volume"
+                ? "a new, empty directory"
                 : (isPath ? "the path " : "volume ")
                         + to
                         + (needsFiles ? ", which has no data" : ", which does not exist yet");

@@ -12,6 +12,7 @@ import org.skep.protocol.HostPaths;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
+import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
@@ -95,7 +96,10 @@ public record SecondWriters(
     public static Optional<String> describeWait(View view, Service service) {
         return service.getExcludedWritersList().stream()
                 .flatMap(name -> view.services().named(name).stream())
-                .filter(other -> hasTasks(service) && isActive(view, other))
+                .filter(other -> hasTasks(service)
+                        && (isActive(view, other)
+                                || view.tasks().allOfService(other.getId()).stream()
+                                        .anyMatch(task -> isWriting(view, task))))
                 .flatMap(other -> uses(view, service)
                         .filter(use -> !use.source().getSharedWriters() && shares(view, use, other))
                         .map(use -> new Conflict(
@@ -183,6 +187,15 @@ public record SecondWriters(
                 source.getId(),
                 HostPaths.normalize(mount.getVolumeOptions().getSubpath()),
                 HostPaths.normalize(mount.getTarget()));
+    }
+
+    /** A task writes until it has exited. Skep does not wait for a task on a node that is down. */
+    private static boolean isWriting(View view, Task task) {
+        return VolumeUse.isLive(task)
+                && view.nodes()
+                        .get(task.getNodeId())
+                        .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN)
+                        .isPresent();
     }
 
     /** A job that has ended writes nothing. */
