@@ -71,11 +71,11 @@ abstract class DataGuaranteeCases extends PostgresCases {
 
     @Test
     void fileCannotOmitTheVolumeOfADatabase() throws IOException {
-        tryDeploy("crm", databaseOn("db", "data"), DATA).expectSuccess();
-        insertRow("crm_db");
+        tryDeploy("hr", databaseOn("db", "data"), DATA).expectSuccess();
+        insertRow("hr_db");
 
-        assertThat(tryDeploy("crm", database("db", ""), DATA).expect(1).err())
-                .contains("from volume crm_data to a new, empty directory");
+        assertThat(tryDeploy("hr", database("db", ""), DATA).expect(1).err())
+                .contains("from volume hr_data to a new, empty directory");
     }
 
     @Test

@@ -65,15 +65,13 @@ public final class HostPaths {
                                 || differ(used.getMountPoint(), found.getMountPoint()));
     }
 
-    /** A copy of a directory keeps the modification time, which each new file would have changed. */
+    /**
+     * A copy of a directory keeps the modification time, which each new file would have changed. rsync and some archive
+     * formats keep only the second.
+     */
     private static boolean hasStayedEmpty(SourceDirectory used, SourceDirectory found) {
         return used.hasEmptySince()
-                && (found.getEmptySince().equals(used.getEmptySince())
-                        // Some archive formats store whole seconds.
-                        || found.getEmptySince()
-                                .equals(used.getEmptySince().toBuilder()
-                                        .clearNanos()
-                                        .build()));
+                && found.getEmptySince().getSeconds() == used.getEmptySince().getSeconds();
     }
 
     /** Returns whether the source has disappeared from a file system that is still mounted. */
