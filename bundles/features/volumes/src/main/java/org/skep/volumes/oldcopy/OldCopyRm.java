@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -19,6 +20,7 @@ import org.skep.control.support.ControlErrors;
 import org.skep.protocol.volume.OldCopy;
 import org.skep.rules.volume.OldCopies;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -38,6 +40,9 @@ public final class OldCopyRm implements ShellCommand {
             description = "Do not prompt for confirmation")
     private boolean force;
 
+    @Mixin
+    private IfExistsOption ifExists = new IfExistsOption();
+
     private final Control control;
 
     @Activate
@@ -47,9 +52,12 @@ public final class OldCopyRm implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        if (!force) {
-            List<OldCopy> copies = control.volumes().oldCopies();
-            String listed = ids.stream()
+        List<OldCopy> copies =
+                force && !ifExists.isSet() ? List.of() : control.volumes().oldCopies();
+        List<String> selected = ifExists.select(
+                ids, id -> copies.stream().anyMatch(copy -> copy.getId().equals(id)));
+        if (!force && !selected.isEmpty()) {
+            String listed = selected.stream()
                     .map(id -> copies.stream()
                             .filter(copy -> copy.getId().equals(id))
                             .findFirst()
@@ -65,7 +73,7 @@ public final class OldCopyRm implements ShellCommand {
                 throw SkepException.user("CANCELLED", "old-copy rm has been cancelled", "");
             }
         }
-        return Outcome.each(ids, id -> {
+        return Outcome.each(selected, id -> {
             control.volumes().removeOldCopy(id);
             return Outcome.text(id);
         });
