@@ -110,7 +110,7 @@ class ImageVolumesTest {
         assertThat(volumes().find(names.get(0))).isPresent();
         assertThat(volumes().find(names.get(1))).isPresent();
 
-        // The replacement is removed before the node has recorded its new volume.
+        // Only the node deletes volumes, so a volume that the caller does not name stays too.
         String data = names.get(1);
         TaskController second =
                 run(task("true"), new ImageVolumeOptions(Map.of("/db/main/data", data), Set.of(), Set.of()));
@@ -118,8 +118,9 @@ class ImageVolumesTest {
 
         second.remove(Set.of(data));
 
-        assertThat(volumes().find(unrecorded)).isEmpty();
+        assertThat(volumes().find(unrecorded)).isPresent();
         assertThat(volumes().find(data)).isPresent();
+        volumes().remove(unrecorded);
         for (String name : names) {
             volumes().remove(name);
         }
